@@ -95,11 +95,14 @@ impl<'h> Evaluator<'h> {
     }
 
     /// Whether a constant depends on a function. A run computes it once, but the theory at
-    /// each use.
+    /// each use. Nothing computes the list of claims after `only-searched`.
     fn is_called_by_constant(&self, function: DefId) -> bool {
         let hir = self.hir;
         hir.defs.iter().any(|def| {
+            let lists_claims = matches!(def.body.spine().0.kind, ExprKind::Constant(id, _)
+                if hir[id].name == "only-searched");
             def.body.under_lambdas().1 == 0
+                && !lists_claims
                 && !matches!(hir.types.view(def.scheme.ty), View::Con(Con::Class | Con::Prop, _))
                 && hir.definitions_in([&def.body]).contains(&function)
         })

@@ -287,7 +287,9 @@ fn no_run_makes_a_lemma_of_the_large_proofs_false() {
         ["raft-server/raft-server", "pbft/pbft", "pbft/pbft-paper", "four-fifths/four-fifths"]
     {
         let files = Files { folder: root().join("examples") };
-        let Ended { out, err, .. } = without_solver(&files, &format!("prove {path}.evml"));
+        let Ended { out, err, .. } =
+            without_solver(&files, &format!("prove {path}.evml --progress"));
+        assert!(err.contains("no lemma was found false in 12 runs"), "{path}: {out}{err}");
         assert!(err.contains("no SMT solver"), "{path}: {out}{err}");
     }
 }
