@@ -28,14 +28,15 @@ const WORK_FOR_STEP: u64 = 80;
 /// The work of replaying one step in the simulator.
 const REPLAY_WORK: u64 = 600;
 
-/// The number of runs of a block on which lemmas are checked, and the number of their steps that
-/// count. The check of one run takes as long as a hundred runs.
-const LEMMA_RUNS: usize = 4;
+/// The numbers of independent and of resumed runs of a block on which lemmas are checked, and the
+/// number of their steps that count. Resumed runs have more new features, but make less progress.
+/// The check of one run takes as long as a hundred runs.
+const LEMMA_RUNS: [usize; 2] = [3, 1];
 const LEMMA_STEPS: usize = 400;
 
 /// A run on which lemmas may be checked.
 struct Candidate {
-    /// The number of features that it has added to the corpus, relative to its length.
+    /// The number of features that it has added to the corpus, in `LEMMA_STEPS` steps.
     novelty: usize,
     choices: Vec<Choice<Message>>,
 }
@@ -82,7 +83,7 @@ impl Block {
         // A prefix has a meaning only for the program that has made it.
         let mut has_first_program = true;
         let mut worker = Worker::new(task, instrumented, mixing.calm_steps)?;
-        let mut candidates = Vec::new();
+        let mut candidates = [Vec::new(), Vec::new()];
         for number in numbers.take_while(|_| is_wanted()) {
             let seed = mixing.seed.wrapping_add(number.wrapping_mul(mixing.seed_gap));
             let learns = has_first_program && number >= mixing.first_learning_run();
@@ -120,10 +121,12 @@ impl Block {
             block.count(&worker, instrumented, &run);
             if learns && task.lemmas.is_some() {
                 let choices = run.choices.iter().take(LEMMA_STEPS).cloned().collect();
-                let novelty = (block.corpus.len() - known) * LEMMA_STEPS / run.choices.len().max(1);
+                let novelty =
+                    (block.corpus.len() - known) * LEMMA_STEPS / run.choices.len().max(LEMMA_STEPS);
+                let candidates = &mut candidates[usize::from(is_resumed)];
                 candidates.push(Candidate { novelty, choices });
                 candidates.sort_by_key(|candidate| Reverse(candidate.novelty));
-                candidates.truncate(LEMMA_RUNS);
+                candidates.truncate(LEMMA_RUNS[usize::from(is_resumed)]);
             }
             if finding.is_none() {
                 finding = block.judge(&mut worker, instrumented, run)?;
@@ -134,6 +137,7 @@ impl Block {
             }
         }
         worker.check()?;
+        let candidates: Vec<Candidate> = candidates.into_iter().flatten().collect();
         if block.finding.is_none() && !candidates.is_empty() && is_wanted() {
             block.check_lemmas(task, &candidates, is_wanted)?;
         }
