@@ -55,7 +55,9 @@ struct Entry {
     value: Value,
     /// The index of the script that has changed it last.
     version: u64,
-    lifetime: Option<Lifetime>,
+    /// The lifetime, behind a pointer because most keys have none. With 8 more bytes in an entry,
+    /// the allocator would round each leaf of the tree up by a quarter.
+    lifetime: Option<Arc<Lifetime>>,
 }
 
 /// A value that clones of the table share. The length of a large one is often a power of two. With
@@ -112,8 +114,16 @@ impl Stored {
 }
 
 impl Entry {
+    fn new(value: Value, version: u64, lifetime: Option<Lifetime>) -> Self {
+        Self { value, version, lifetime: lifetime.map(Arc::new) }
+    }
+
+    fn lifetime(&self) -> Option<Lifetime> {
+        self.lifetime.as_deref().copied()
+    }
+
     fn is_live(&self, time: u64) -> bool {
-        self.lifetime.is_none_or(|lifetime| lifetime.expiry.get() > time)
+        self.lifetime().is_none_or(|lifetime| lifetime.expiry.get() > time)
     }
 
     fn bytes(&self, stored: &Stored) -> u64 {
@@ -148,7 +158,7 @@ impl Table {
 
     fn insert(&mut self, stored: Stored, entry: Entry) {
         self.bytes += entry.bytes(&stored);
-        let lifetime = entry.lifetime;
+        let lifetime = entry.lifetime();
         if let Some(old) = self.entries.insert(stored.clone(), entry) {
             self.release(&stored, &old);
         }
@@ -160,7 +170,7 @@ impl Table {
     /// Forgets the size and the expiry of an entry that is gone.
     fn release(&mut self, stored: &Stored, old: &Entry) {
         self.bytes -= old.bytes(stored);
-        if let Some(Lifetime { expiry, .. }) = old.lifetime {
+        if let Some(Lifetime { expiry, .. }) = old.lifetime() {
             self.expiries.remove(&(expiry.get(), stored.clone()));
         }
     }
@@ -174,12 +184,12 @@ impl Table {
 
     /// Gives a key a value and a lifetime.
     pub fn put(&mut self, key: &[u8], value: &[u8], lifetime: Option<Lifetime>) {
-        self.insert(Stored::new(key), Entry { value: value.into(), version: self.index, lifetime });
+        self.insert(Stored::new(key), Entry::new(value.into(), self.index, lifetime));
     }
 
     /// The lifetime of a key, if the key exists and has one.
     pub fn lifetime(&self, key: &[u8]) -> Option<Lifetime> {
-        self.live(key)?.lifetime
+        self.live(key)?.lifetime()
     }
 
     /// Changes the lifetime of a key; `false` if there is no such key.
@@ -187,7 +197,7 @@ impl Table {
         let Some(value) = self.live(key).map(|entry| entry.value.clone()) else {
             return false;
         };
-        self.insert(Stored::new(key), Entry { value, version: self.index, lifetime });
+        self.insert(Stored::new(key), Entry::new(value, self.index, lifetime));
         true
     }
 
@@ -250,7 +260,7 @@ impl Table {
             let has_length = format == FORMAT_2 && expiry != 0;
             let [length] = if has_length { numbers(input)? } else { [UNKNOWN_LENGTH] };
             let lifetime = NonZero::new(expiry).map(|expiry| Lifetime { expiry, length });
-            table.insert(stored, Entry { value, version, lifetime });
+            table.insert(stored, Entry::new(value, version, lifetime));
         }
         let [members] = if format == FORMAT_2 { numbers(input)? } else { [0] };
         for _ in 0..members {
@@ -290,7 +300,7 @@ impl WriteTo for Table {
             .chain([self.entries.len() as u64]);
         out.write_all(&head.flat_map(u64::to_be_bytes).collect::<Vec<_>>())?;
         for (Stored { key, .. }, Entry { value, version, lifetime }) in &self.entries {
-            let expiry = lifetime.map_or(0, |lifetime| lifetime.expiry.get());
+            let expiry = lifetime.as_ref().map_or(0, |lifetime| lifetime.expiry.get());
             let numbers = [*version, expiry, key.len() as u64, value.len() as u64];
             out.write_all(numbers.map(u64::to_be_bytes).as_flattened())?;
             out.write_all(key)?;
