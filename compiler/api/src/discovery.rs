@@ -169,7 +169,8 @@ fn misspells(text: &str, name: &str) -> bool {
     let table = file.table();
     // The beginning of a long key counts, as that of `verification` does.
     let keys = table.fields.iter().map(|field| field.key.get(..name.len()).unwrap_or(field.key));
-    table.get("locations").is_some() && similar(name, keys).is_some()
+    let resembles = keys.clone().any(|key| key == name) || similar(name, keys).is_some();
+    table.get("locations").is_some() && resembles
 }
 
 /// Whether a configuration belongs to a specification, or to none of the others.
