@@ -1,5 +1,6 @@
 //! Protects the files that a command reads from those that it writes.
 
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
 use evc_driver::Analysis;
@@ -24,20 +25,30 @@ impl Inputs {
         self
     }
 
-    /// Checks that no output is an input, also by another path or a link.
+    /// Checks that no output is an input, also by another path or a link. Nor may an output replace
+    /// any other specification or proof: a command may read those later, such as the next
+    /// specification of a folder.
     pub fn protect(&self, outputs: impl IntoIterator<Item = impl AsRef<Path>>) -> Outcome {
-        // The comparison opens the file, which would block on a pipe. A file that cannot be
-        // opened is no input.
-        let is_read = |path: &Path| {
-            path.is_file()
-                && self.0.iter().any(|input| is_same_file(input, path).is_ok_and(|is| is))
-        };
-        match outputs.into_iter().find(|output| is_read(output.as_ref())) {
-            Some(output) => Err(environment(format!(
-                "`{}` is an input of this command: write to another file",
-                output.as_ref().display()
-            ))),
-            None => Ok(()),
+        let outputs = outputs.into_iter().map(|output| output.as_ref().to_owned());
+        // The comparison opens the file, which would block on a pipe.
+        for output in outputs.filter(|path| path.is_file()) {
+            // A file that cannot be opened is no input.
+            let is_same = |input: &PathBuf| is_same_file(input, &output).is_ok_and(|is| is);
+            let what = if self.0.iter().any(is_same) {
+                "an input of this command"
+            } else if output.extension().is_some_and(is_of_source) {
+                "a specification or a proof"
+            } else {
+                continue;
+            };
+            let output = output.display();
+            return Err(environment(format!("`{output}` is {what}: write to another file")));
         }
+        Ok(())
     }
+}
+
+/// Whether specifications or proofs have this extension.
+fn is_of_source(extension: &OsStr) -> bool {
+    ["evml", "esh", "eml", "proof"].iter().any(|known| extension.eq_ignore_ascii_case(known))
 }

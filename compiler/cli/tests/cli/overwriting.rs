@@ -51,3 +51,18 @@ fn an_output_that_is_an_input_is_refused() {
         assert_eq!(read(), before, "{line} {file}");
     }
 }
+
+#[test]
+fn no_output_replaces_a_specification_or_a_proof() {
+    let sketch = Sketch::new("overwriting sources", WRONG, &first("a", "go", "()"));
+    fs::write(sketch.folder.join("part.evml"), PART).expect("the folder can be written");
+    for file in ["s.proof", "other.evml", "OLD.ESH"] {
+        let path = sketch.folder.join(file);
+        fs::write(&path, PART).expect("the folder can be written");
+        let ended = run_in(&sketch.folder, &["verify", "s.evml", "-c", "s.toml", "--trace", file]);
+        let message = "is a specification or a proof: write to another file\n";
+        assert!(ended.err.ends_with(message), "{file}: {}", ended.err);
+        assert_eq!(ended.status, Some(2), "{file}");
+        assert_eq!(fs::read_to_string(path).expect("the file is there"), PART);
+    }
+}
