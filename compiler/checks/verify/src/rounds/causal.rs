@@ -119,8 +119,10 @@ impl<'a> Search<'a> {
         self.nodes.insert(Node { state, residual: Formula::FALSE, colours: BTreeMap::new() });
         let mut is_violated = self.verdict(residual)?[0];
         let mut next = 0;
+        let mut first_of_deepest = 0;
         while let Some(node) = self.nodes.get_index(next).filter(|_| !is_violated).cloned() {
-            self.poll(meter, self.nodes.len(), next)?;
+            let known = self.nodes.len();
+            self.poll(meter, known, next)?;
             let mut transitions = Vec::new();
             if node.residual != Formula::FALSE {
                 for choice in &self.observable.system.choices(&node.state) {
@@ -139,6 +141,10 @@ impl<'a> Search<'a> {
                     let event = self.event(&choice, Vec::new());
                     self.runs.hold_back([event]);
                 }
+            }
+            if next >= first_of_deepest && self.nodes.len() > known {
+                self.coverage.depth += 1;
+                first_of_deepest = known;
             }
             self.coverage.transitions += transitions.len() as u64;
             self.coverage.states = self.nodes.len() as u64;
