@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use evc_api::discovery::{self, Pair};
 use evc_api::parts::{MixedTally, Origin};
-use evc_api::verify::{self, Case, Selection, Tally};
+use evc_api::verify::{self, Case, Selection, Settings, Tally};
 use evc_api::{Answer, Chart, ChartFormat, Deployment, Files, Host, Result, Trace};
 
 use super::Arguments;
@@ -39,7 +39,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         && arguments.config.is_none()
         && frontend.files().is_folder(&arguments.path);
     let mut results = Results::default();
-    for (at, Request { pair, overrides, selection }) in requests.iter().enumerate() {
+    for (at, Request { pair, overrides, settings, selection }) in requests.iter().enumerate() {
         let Pair { specification, configuration } = pair;
         let name = configuration.file_name().unwrap_or(configuration.as_os_str()).display();
         command.announce(&name, &results)?;
@@ -47,7 +47,6 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         if let Some(program) = frontend.program() {
             let mut inputs =
                 inputs(specification.analysis(), pairs.iter().map(|pair| &pair.configuration));
-            inputs.extend(pairs.iter().map(|pair| PathBuf::from(&pair.specification)));
             inputs.extend(arguments.from.iter().map(PathBuf::from));
             program.protect(&inputs, &arguments.outputs())?;
         }
@@ -57,13 +56,13 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         let unsearched = configurations.clone().skip(at + 1);
         let unsearched: Vec<String> = unsearched.map(|path| path.display().to_string()).collect();
         command.writes_runs = results.worst() != Answer::No;
-        let answer = command.verify(deployment, selection, &unsearched, &results)?;
+        let answer = command.verify(deployment, settings, selection, &unsearched, &results)?;
         results.add(name.to_string(), answer);
         command.writes_runs = false;
         for selection in selection.scenarios(deployment).iter().filter(|_| has_scenarios) {
             let name = format!("{name}, scenario {}", selection.scenario().expect("it is one"));
             command.announce(&name, &results)?;
-            let answer = command.verify(deployment, selection, &unsearched, &results)?;
+            let answer = command.verify(deployment, settings, selection, &unsearched, &results)?;
             results.add(name, answer);
         }
     }
@@ -96,13 +95,14 @@ impl<F: Frontend> Command<'_, F> {
     fn verify(
         &self,
         deployment: &Deployment,
+        settings: &Settings,
         selection: &Selection,
         unsearched: &[String],
         results: &Results,
     ) -> Result<Answer> {
         let Self { arguments, frontend, .. } = *self;
         let Some(program) = frontend.program() else {
-            return self.search(deployment, selection, frontend);
+            return self.search(deployment, settings, selection, frontend);
         };
         let unsearched = unsearched.to_vec();
         let host = program.search_host(SearchOptions {
@@ -113,7 +113,7 @@ impl<F: Frontend> Command<'_, F> {
         })?;
         match arguments.agree {
             true => self.agree(deployment, &*host),
-            false => self.search(deployment, selection, &*host),
+            false => self.search(deployment, settings, selection, &*host),
         }
     }
 
@@ -121,11 +121,11 @@ impl<F: Frontend> Command<'_, F> {
     fn search(
         &self,
         deployment: &Deployment,
+        settings: &Settings,
         selection: &Selection,
         host: &dyn Host,
     ) -> Result<Answer> {
         let Self { arguments, frontend, .. } = *self;
-        let settings = &arguments.settings();
         let show = |case: &Case| self.show(case);
         let report = verify::verify_selected(deployment, settings, selection, host, show)?;
         frontend.print_report(

@@ -1,10 +1,11 @@
 //! The verifications that one command asks for.
 //!
-//! A folder can have several specifications. A name after `--with` or `--only` then applies to
-//! those that declare it. If none declares it, it applies to all, so the first reports the error.
+//! A folder can have several specifications. A name after `--with`, `--only` or `--check` then
+//! applies to those that declare it. If none declares it, it applies to all, so the first reports
+//! the error.
 
 use evc_api::discovery::Pair;
-use evc_api::verify::Selection;
+use evc_api::verify::{Question, Selection, Settings};
 use evc_api::{Result, Specification};
 
 use super::Arguments;
@@ -15,6 +16,7 @@ use crate::overrides::Overrides;
 pub struct Request<'a> {
     pub pair: &'a Pair,
     pub overrides: Overrides,
+    pub settings: Settings,
     pub selection: Selection,
 }
 
@@ -27,13 +29,14 @@ pub fn requests<'a>(
     let request = |pair| Request {
         pair,
         overrides: arguments.overrides.clone(),
+        settings: arguments.settings(),
         selection: arguments.selection(),
     };
     let mut requests: Vec<Request<'_>> = pairs.iter().map(request).collect();
     if pairs.array_windows().all(|[a, b]| a.specification == b.specification) {
         return Ok(requests);
     }
-    if !arguments.only.is_empty() {
+    if !arguments.only.is_empty() || !arguments.check.is_empty() {
         assign_overrides(&mut requests, &arguments.overrides, frontend)?;
         assign_claims(&mut requests, frontend)?;
     }
@@ -64,7 +67,8 @@ fn assign_overrides(
     Ok(())
 }
 
-/// Leaves each request the selected claims that apply to it, and removes the requests without any.
+/// Leaves each request the named claims that apply to it, and removes the requests to which no name
+/// after `--only` applies.
 fn assign_claims(requests: &mut Vec<Request<'_>>, frontend: &impl Frontend) -> Result {
     let mut references = Vec::new();
     for Request { pair, overrides, .. } in requests.iter() {
@@ -72,10 +76,26 @@ fn assign_claims(requests: &mut Vec<Request<'_>>, frontend: &impl Frontend) -> R
         let deployment = overrides.apply(specification)?.configure(&pair.configuration)?;
         references.push(deployment.reference()?);
     }
+    let claimed: Vec<Vec<String>> = references
+        .iter()
+        .map(|reference| reference.claims().into_iter().map(|it| reference.name(it)).collect())
+        .collect();
     let is_unknown = |name: &str| references.iter().all(|it| it.claim(name).is_err());
-    for (request, own) in requests.iter_mut().zip(&references) {
-        request.selection.only.retain(|name| own.claim(name).is_ok() || is_unknown(name));
+    let has_only = requests.iter().any(|request| !request.selection.only.is_empty());
+    for ((request, own), own_claims) in requests.iter_mut().zip(&references).zip(&claimed) {
+        // Another specification may use the name of a claim for a mere helper of the type `Bool`.
+        let applies = |name: &String| {
+            if claimed.iter().any(|names| names.contains(name)) {
+                own_claims.contains(name)
+            } else {
+                own.claim(name).is_ok() || is_unknown(name)
+            }
+        };
+        request.selection.only.retain(applies);
+        if let Question::Claims(checked) = &mut request.settings.question {
+            checked.retain(applies);
+        }
     }
-    requests.retain(|request| !request.selection.only.is_empty());
+    requests.retain(|request| !has_only || !request.selection.only.is_empty());
     Ok(())
 }
