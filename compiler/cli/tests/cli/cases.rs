@@ -112,6 +112,7 @@ evc_tests::test_each! {
     ordered_links,
     #[ignore = "slow"]
     patterns,
+    probed_vacuity,
     progress_after_restart,
     #[ignore = "slow"]
     proofs_about_states,

@@ -27,7 +27,8 @@ use crate::scope::supervisor::Meter;
 use crate::system::occurring::Gathered;
 use crate::system::task::{Observable, Task};
 
-/// The maximum number of states visited to find out whether proved claims are vacuous.
+/// The maximum number of states visited to find out whether proved claims are vacuous. It does not
+/// depend on `--max-states`, because the result decides how many states the search needs.
 const VACUITY_STATES_MAX: u64 = 2_000;
 
 /// The data that the rounds share.
@@ -138,8 +139,7 @@ impl Safety {
         if !self.monitor.claims.iter().any(|claim| claim.is_proved) || bounds.route.is_some() {
             return None;
         }
-        let states_max = bounds.states_max.unwrap_or(VACUITY_STATES_MAX).min(VACUITY_STATES_MAX);
-        let options = Options { states_max: Some(states_max), ..bounds.options() };
+        let options = Options { states_max: Some(VACUITY_STATES_MAX), ..bounds.options() };
         let mut on = |_: &Progress| meter.poll();
         let system = &self.observable.system;
         let report = evc_search::explore_with(
