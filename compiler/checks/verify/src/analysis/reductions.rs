@@ -244,8 +244,9 @@ impl Reductions {
         states: u64,
         asymmetric: &dyn Fn(&LabelImages) -> Option<Claim>,
     ) -> Reduced {
-        let schema = &observable.observations.schema;
-        let describe = |it| symmetry_report::describe(it, task, schema, states, asymmetric);
+        let merges = self.quotient.is_some();
+        let describe =
+            |it| symmetry_report::describe(it, task, observable, merges, states, asymmetric);
         let remarks = Remarks {
             symmetry: self.symmetry.as_ref().and_then(describe),
             is_saturated: self.saturation.as_ref().is_some_and(Saturation::is_used),

@@ -1,16 +1,17 @@
 //! Describes which locations are interchangeable, and why others are not.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 
 use evc_base::joined;
 use evc_interp::{Message, Messages};
 use evc_reference::Claim;
 use evc_runtime::text::Spellings;
 use evc_runtime::{Loc, Schema, Value};
-use evc_search::{LabelImages, Obstacle, Symmetry};
+use evc_search::{Blind, LabelImages, Obstacle, Symmetry};
 
 use crate::system::process::DifferentialProcess;
-use crate::system::task::Task;
+use crate::system::task::{Observable, Task};
 
 /// The number of states at which users may begin to ask why a search is so large.
 const STATES_MANY: u64 = 1_000;
@@ -19,10 +20,12 @@ const STATES_MANY: u64 = 1_000;
 pub fn describe(
     symmetry: &Symmetry<DifferentialProcess>,
     task: &Task<'_>,
-    schema: &Messages,
+    observable: &Observable,
+    merges_processes: bool,
     states: u64,
     asymmetric: &dyn Fn(&LabelImages) -> Option<Claim>,
 ) -> Option<String> {
+    let schema = &observable.observations.schema;
     let locations = symmetry.locations();
     let mut groups: Vec<Vec<String>> =
         locations.iter().map(|group| group.iter().map(ToString::to_string).collect()).collect();
@@ -40,9 +43,24 @@ pub fn describe(
     }
     let head = if parts.is_empty() { "no symmetry" } else { "symmetry" };
     if states >= STATES_MANY {
-        parts.extend(symmetry.obstacle().map(|obstacle| why(&obstacle, task, schema, asymmetric)));
+        let mut obstacle = symmetry.obstacle();
+        if merges_processes && matches!(obstacle, Some(Obstacle::Step { .. })) {
+            obstacle = unmerged_obstacle(observable, &locations).or(obstacle);
+        }
+        parts.extend(obstacle.map(|obstacle| why(&obstacle, task, schema, asymmetric)));
     }
     (!parts.is_empty()).then(|| format!("{head}: {}", parts.join("; ")))
+}
+
+/// A step that keeps the same `groups` apart if no processes are merged. Processes are merged by
+/// their future, so a difference between merged ones can show before the step that causes it.
+fn unmerged_obstacle(observable: &Observable, groups: &[Vec<Loc>]) -> Option<Obstacle<Message>> {
+    let mut observations = observable.observations.clone();
+    let mut filter = Blind::new(|loc, msg, sends| drop(observations.take(loc, msg, sends)));
+    let mut goes_on = |_| ControlFlow::Continue(());
+    let unmerged = Symmetry::new(&observable.system, None, &mut filter, &mut goes_on);
+    let is_step = |obstacle: &Obstacle<_>| matches!(obstacle, Obstacle::Step { .. });
+    unmerged.obstacle().filter(|obstacle| is_step(obstacle) && unmerged.locations() == groups)
 }
 
 /// Describes why locations are not interchangeable, with the place in the text that causes it.

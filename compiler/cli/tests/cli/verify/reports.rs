@@ -136,3 +136,13 @@ fn a_folder_without_a_section_is_verified_with_its_only_configuration() {
     assert_eq!(ended.status, Some(0), "{ended:?}");
     assert!(ended.out.starts_with("configuration: two.toml\n"), "{}", ended.out);
 }
+
+/// Between merged processes, the difference shows already at `pick`.
+#[test]
+fn an_obstacle_to_symmetry_is_the_step_that_tells_the_nodes_apart() {
+    let text = "compiler/cli/tests/symmetry/merged.evml";
+    let ended = run(&["verify", text, "--without", "proof", "--progress"]);
+    let reason = "b handles `merged told b` differently from how c handles `merged told c` \
+                  (merged.evml:17:6)\n";
+    assert!(ended.out.contains(reason), "{}", ended.out);
+}
