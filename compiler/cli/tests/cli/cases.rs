@@ -102,6 +102,7 @@ evc_tests::test_each! {
     misspelt_table,
     #[ignore = "slow"]
     mixed_runs,
+    needed_states,
     #[ignore = "slow"]
     near_copies,
     #[ignore = "slow"]
@@ -112,7 +113,6 @@ evc_tests::test_each! {
     ordered_links,
     #[ignore = "slow"]
     patterns,
-    probed_vacuity,
     progress_after_restart,
     #[ignore = "slow"]
     proofs_about_states,

@@ -509,6 +509,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     /// Adds the successors of a single state until the limit of states is reached.
     fn fill_to_limit(&mut self, depth: u32, limit: Limit) -> ControlFlow<End> {
         let Limit::States(max) = limit else { return ControlFlow::Break(End::Limit(limit)) };
+        // The successors of one state can exceed a small limit before saturation is due.
+        if self.saturation.as_mut().is_some_and(|it| it.record(Pruning::Nothing, u64::MAX)) {
+            return ControlFlow::Break(End::Limit(Limit::Misled));
+        }
         let sizes = self.visited.sizes();
         let size = self.visited.size();
         let mut taken = 0;
