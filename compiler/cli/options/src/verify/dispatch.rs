@@ -47,6 +47,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         if let Some(program) = frontend.program() {
             let mut inputs =
                 inputs(specification.analysis(), pairs.iter().map(|pair| &pair.configuration));
+            inputs.extend(pairs.iter().map(|pair| PathBuf::from(&pair.specification)));
             inputs.extend(arguments.from.iter().map(PathBuf::from));
             program.protect(&inputs, &arguments.outputs())?;
         }

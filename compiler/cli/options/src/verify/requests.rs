@@ -83,18 +83,15 @@ fn assign_claims(requests: &mut Vec<Request<'_>>, frontend: &impl Frontend) -> R
     let is_unknown = |name: &str| references.iter().all(|it| it.claim(name).is_err());
     let has_only = requests.iter().any(|request| !request.selection.only.is_empty());
     for ((request, own), own_claims) in requests.iter_mut().zip(&references).zip(&claimed) {
-        // Another specification may use the name of a claim for a mere helper of the type `Bool`.
-        let applies = |name: &String| {
-            if claimed.iter().any(|names| names.contains(name)) {
-                own_claims.contains(name)
-            } else {
-                own.claim(name).is_ok() || is_unknown(name)
-            }
-        };
-        request.selection.only.retain(applies);
+        let is_defined = |name: &String| own.claim(name).is_ok() || is_unknown(name);
         if let Question::Claims(checked) = &mut request.settings.question {
-            checked.retain(applies);
+            checked.retain(is_defined);
         }
+        // Another specification may use the name of a claim for a mere helper of the type `Bool`.
+        request.selection.only.retain(|name| {
+            let is_claimed = claimed.iter().any(|names| names.contains(name));
+            if is_claimed { own_claims.contains(name) } else { is_defined(name) }
+        });
     }
     requests.retain(|request| !has_only || !request.selection.only.is_empty());
     Ok(())
