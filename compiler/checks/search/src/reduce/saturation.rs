@@ -131,11 +131,13 @@ impl Saturation {
     /// the search has to begin again, with the rules or without them.
     pub(crate) fn record(&mut self, pruning: Pruning, states: u64) -> bool {
         self.pruning = self.pruning.max(pruning);
-        let is_due = !self.applies() && states >= self.states_min;
-        if is_due {
-            self.states_min = 0;
-        }
+        let is_due = states >= self.states_min && self.apply_now();
         is_due || pruning == Pruning::PileUp
+    }
+
+    /// Lets the rules apply. Returns whether they did not before, so that the search begins again.
+    pub(crate) fn apply_now(&mut self) -> bool {
+        std::mem::take(&mut self.states_min) > 0
     }
 }
 

@@ -12,6 +12,7 @@
 //! matters most with liars, who can tell each node anything at any time.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 use foldhash::fast::FixedState;
@@ -24,9 +25,9 @@ use crate::space::collapse::{CollapsedStates, Missing, MissingEntry, Successors}
 use crate::space::component::LocalTransition;
 use crate::space::steps::TransitionCache;
 
-/// The maximum number of components that internal steps may reach from one component. A process can
-/// take infinitely many internal steps, and many messages can be noted in many combinations.
-const INTERNAL_MAX: usize = 1 << 14;
+/// The maximum work for the components that internal steps reach from one component. A process can
+/// take infinitely many internal steps, and each can leave one more message in its component.
+const INTERNAL_MAX: u64 = 1 << 14;
 
 /// Whether steps with some labels change nothing for a search, wherever in a run they happen.
 pub(crate) type Ignores<'a> = dyn Fn(&Monitor, &[LabelId]) -> bool + 'a;
@@ -60,8 +61,6 @@ pub(crate) struct Transactions {
     /// The facts that liars know in some state, and the number of components that were searched for
     /// them.
     learned: (BTreeSet<Fact>, usize),
-    /// Whether some component has too many internal steps.
-    are_too_many: bool,
     /// The labels of internal steps, each with the number of rules that it had when they were
     /// found.
     ignored: BTreeMap<LabelId, usize>,
@@ -88,12 +87,6 @@ impl Transactions {
         }
         self.changes = rules.changes();
         self.ignored.iter().any(|(label, count)| rules.rules_of(*label) != *count)
-    }
-
-    /// Whether a node has so many internal steps that transactions are of no use, and some are
-    /// missing.
-    pub(crate) fn are_too_many(&self) -> bool {
-        self.are_too_many
     }
 
     /// Records the facts that liars know in the states reached so far.
@@ -144,7 +137,7 @@ impl Transactions {
     }
 
     /// Finds the transactions of a component. `ignores` says which labels do not matter in the
-    /// view.
+    /// view. Breaks if the node has so many internal steps that transactions are of no use.
     pub(crate) fn find<P: Process>(
         &mut self,
         node: NodeId,
@@ -154,9 +147,9 @@ impl Transactions {
         collapsed: &mut CollapsedStates,
         cache: &mut TransitionCache<'_, P>,
         observer: &mut dyn Observer<P>,
-    ) {
+    ) -> ControlFlow<()> {
         if self.of(node, component, view).is_some() {
-            return;
+            return ControlFlow::Continue(());
         }
         let known = loop {
             let changes = observer.rules().changes();
@@ -171,8 +164,7 @@ impl Transactions {
                 ended: Vec::new(),
                 unknown_facts: BTreeSet::new(),
             };
-            search.run(component);
-            self.are_too_many |= search.intermediate.len() > INTERNAL_MAX;
+            search.run(component)?;
             let all = search.needed();
             // A step that was seen for the first time may have added rules for steps that were
             // judged before.
@@ -191,6 +183,7 @@ impl Transactions {
         let size = size_of::<Known>() + size_of_val(&known.all[..]) + facts * size_of::<Fact>();
         self.bytes += size as u64;
         self.known.entry(view.to_vec()).or_default().insert((node, component), known);
+        ControlFlow::Continue(())
     }
 }
 
@@ -211,12 +204,16 @@ struct InternalSteps<'s, 'c, P: Process> {
 }
 
 impl<P: Process> InternalSteps<'_, '_, P> {
-    /// Follows all internal steps.
-    fn run(&mut self, component: ComponentId) {
+    /// Follows all internal steps, and breaks if they are too many.
+    fn run(&mut self, component: ComponentId) -> ControlFlow<()> {
         self.intermediate.push(Intermediate { component, needs: Vec::new(), from: Vec::new() });
         let mut numbers = BTreeMap::from([(component, vec![0])]);
+        let work_max = self.collapsed.work() + INTERNAL_MAX;
         let mut at = 0;
-        while at < self.intermediate.len() && self.intermediate.len() <= INTERNAL_MAX {
+        while at < self.intermediate.len() {
+            if self.collapsed.work() + self.intermediate.len() as u64 > work_max {
+                return ControlFlow::Break(());
+            }
             for step in self.steps(self.intermediate[at].component) {
                 let facts = self.collapsed.needs(step.event).to_vec();
                 let unknown_facts: Vec<Fact> =
@@ -244,6 +241,7 @@ impl<P: Process> InternalSteps<'_, '_, P> {
             }
             at += 1;
         }
+        ControlFlow::Continue(())
     }
 
     /// The local transitions of a component.

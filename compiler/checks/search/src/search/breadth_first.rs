@@ -282,11 +282,6 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         transactions.is_some_and(|known| known.are_outdated(self.observer.rules()))
     }
 
-    /// Whether the search misses states, because a node has too many internal steps.
-    fn has_many_transactions(&self) -> bool {
-        self.transactions.as_ref().is_some_and(Transactions::are_too_many)
-    }
-
     /// Starts a witness search for a violation, from the initial state.
     fn begin_witness_search(&mut self, goal: Goal) {
         if !self.has_begun() {
@@ -407,7 +402,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         if let Some(transactions) = &mut self.transactions {
             transactions.learn(&self.collapsed);
         }
-        if self.has_many_transactions() || self.are_transactions_outdated() {
+        if self.are_transactions_outdated() {
             return ControlFlow::Break(End::Limit(Limit::Misled));
         }
         self.visited.begin(&sources);
@@ -510,7 +505,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn fill_to_limit(&mut self, depth: u32, limit: Limit) -> ControlFlow<End> {
         let Limit::States(max) = limit else { return ControlFlow::Break(End::Limit(limit)) };
         // The successors of one state can exceed a small limit before saturation is due.
-        if self.saturation.as_mut().is_some_and(|it| it.record(Pruning::Nothing, u64::MAX)) {
+        if self.saturation.as_mut().is_some_and(|it| it.apply_now()) {
             return ControlFlow::Break(End::Limit(Limit::Misled));
         }
         let sizes = self.visited.sizes();

@@ -194,7 +194,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             Some(witness_search) => witness_search.ignores(stage(), labels, rules),
             None => rules.ignores(labels, &view),
         };
-        self.transactions.as_mut().expect("only such a search misses them").find(
+        let found = self.transactions.as_mut().expect("only such a search misses them").find(
             NodeId::new(missing.column.number()),
             missing.component,
             &view,
@@ -203,6 +203,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             &mut self.cache,
             self.observer,
         );
+        found.map_break(|()| End::Limit(Limit::Reduced))?;
         // This can take as long as exploring many states.
         let progress = Progress { states: self.visited.len(), ..self.last_progress };
         (self.progress)(&progress).map_break(|()| End::Limit(Limit::Stopped))

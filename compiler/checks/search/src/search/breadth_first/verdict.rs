@@ -16,7 +16,6 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         let coverage = self.coverage();
         let is_reduced = self.ample.is_some() || self.is_pruned || self.cache.skips_idle();
         let verdict = match end {
-            _ if self.has_many_transactions() => Verdict::Incomplete(Limit::Reduced),
             ControlFlow::Continue(()) => Verdict::Verified,
             ControlFlow::Break(End::Limit(limit)) => Verdict::Incomplete(limit),
             ControlFlow::Break(End::Violated { violation, at, last })
@@ -71,7 +70,6 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             ControlFlow::Break(End::Violated { violation, at, last }) => {
                 Ok(Verdict::Violated(self.counterexample(violation, at, last)?))
             }
-            _ if self.has_many_transactions() => Ok(Verdict::Unshown(known, Limit::Reduced)),
             ControlFlow::Break(End::Limit(limit)) => Ok(Verdict::Unshown(known, limit)),
             ControlFlow::Continue(()) => Err(Unrepeatable),
         }
