@@ -4,7 +4,7 @@
 //! later attempt fails, the search goes on. If one succeeds, the search begins again with the
 //! reductions that the analysis gives.
 
-use evc_search::{Blind, Options, Progress, Reduction, Verdict};
+use evc_search::{Options, Progress, Reduction, Verdict};
 
 use crate::analysis::exploration::{BYTES_MAX, Effort};
 use crate::budget::{ANALYSIS_OF_REFINEMENT, BRANCHES_FOR_STATE, GROWTH, LAST_ANALYSIS};
@@ -35,8 +35,7 @@ pub(super) fn first(bounds: &Bounds, observable: &Observable, meter: &mut dyn Me
 fn has_few_states(bounds: &Bounds, observable: &Observable, meter: &mut dyn Meter) -> bool {
     let memory_max_bytes = BYTES_MAX.min(bounds.memory_max_bytes);
     let few = Options { states_max: Some(FEW_STATES), memory_max_bytes, ..Options::SAFE };
-    let mut observations = observable.observations.clone();
-    let mut filter = Blind::new(|loc, msg, sends| drop(observations.take(loc, msg, sends)));
+    let mut filter = observable.blind_observer();
     let mut on = |_: &Progress| meter.poll();
     let report = evc_search::watch(&observable.system, &mut filter, Reduction::NONE, &few, &mut on);
     report.is_ok_and(|report| report.verdict == Verdict::Verified)

@@ -8,7 +8,7 @@ use evc_interp::{Message, Messages};
 use evc_reference::Claim;
 use evc_runtime::text::Spellings;
 use evc_runtime::{Loc, Schema, Value};
-use evc_search::{Blind, LabelImages, Obstacle, Symmetry};
+use evc_search::{LabelImages, Obstacle, Symmetry};
 
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
@@ -55,8 +55,7 @@ pub fn describe(
 /// A step that keeps the same `groups` apart if no processes are merged. Processes are merged by
 /// their future, so a difference between merged ones can show before the step that causes it.
 fn unmerged_obstacle(observable: &Observable, groups: &[Vec<Loc>]) -> Option<Obstacle<Message>> {
-    let mut observations = observable.observations.clone();
-    let mut filter = Blind::new(|loc, msg, sends| drop(observations.take(loc, msg, sends)));
+    let mut filter = observable.blind_observer();
     let mut goes_on = |_| ControlFlow::Continue(());
     let unmerged = Symmetry::new(&observable.system, None, &mut filter, &mut goes_on);
     let is_step = |obstacle: &Obstacle<_>| matches!(obstacle, Obstacle::Step { .. });

@@ -14,7 +14,7 @@ use evc_runtime::remote::Remote;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Schema};
-use evc_search::{Blind, Choice, Lies, Limit, LivenessCheck, Network, Progress, System};
+use evc_search::{Blind, Choice, Lies, Limit, LivenessCheck, Network, Observer, Progress, System};
 use evc_spec::Analysis;
 
 use crate::confirm::confirmation::{ProgramUnderTest, Recording, Recordings};
@@ -503,6 +503,12 @@ impl<'a> Task<'a> {
 }
 
 impl Observable {
+    /// The observer that only removes the observations from the messages of a step.
+    pub(crate) fn blind_observer(&self) -> impl Observer<DifferentialProcess> + use<> {
+        let mut observations = self.observations.clone();
+        Blind::new(move |loc, msg, sends| drop(observations.take(loc, msg, sends)))
+    }
+
     /// Whether a run of the system has an observed fault, so that the protocol need not have it.
     pub(crate) fn has_observed_fault(&self, choices: &[Choice<Message>]) -> bool {
         let mut observations = self.observations.clone();
