@@ -87,10 +87,10 @@ pub(crate) const LARGE: u64 = 200_000;
 /// Mixed runs beside a large search that may end.
 pub(crate) const MIXED: Share = Share::percent(50);
 
-/// The same while most states are waiting. Each level then doubles the states, so the search is far
-/// from its end. From the work [`HUGE`] on, a quarter of the states is enough to expect that.
+/// The same while many states are waiting, so that the search is far from its end. A larger search
+/// has more levels, so half, a quarter and an eighth of the states suffice from [`EARLY_FROM`] on.
 pub(crate) const MIXED_EARLY: Share = Share::percent(200);
-pub(crate) const HUGE: u64 = GROWTH * LARGE;
+pub(crate) const EARLY_FROM: [u64; 3] = [0, GROWTH * LARGE, GROWTH * GROWTH * LARGE];
 
 /// The same if something grows in long runs. The search then probably never ends, so its only
 /// possible verdict is a violation, which runs find sooner.

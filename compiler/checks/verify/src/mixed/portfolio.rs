@@ -90,7 +90,7 @@ impl Portfolio {
         if task.bounds.states_max.is_some() {
             return budget::MIXED.of(work);
         }
-        let is_early = waiting > states / if work < budget::HUGE { 2 } else { 4 };
+        let is_early = waiting > states >> budget::EARLY_FROM.partition_point(|from| *from <= work);
         let usual = if is_early { budget::MIXED_EARLY } else { budget::MIXED };
         let further = match self.is_sampled {
             true => budget::MIXED_SAMPLED.of(work),
