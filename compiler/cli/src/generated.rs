@@ -108,6 +108,9 @@ pub fn package(
         manifest += &package::unoptimised(&name);
     } else {
         manifest += &package::optimised(&name);
+        if !is_release {
+            manifest += &package::quick(&name);
+        }
     }
     let main = match old {
         Some((old, _)) => package::successor(specification, &head, &old.file),

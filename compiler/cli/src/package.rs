@@ -90,6 +90,12 @@ pub fn optimised(name: &str) -> String {
     )
 }
 
+/// The lines after [`optimised`] for a package that is not for deployment. The key has no version,
+/// because cargo would refuse it beside the same name in the user's settings.
+pub fn quick(name: &str) -> String {
+    format!("# A build after an edit is shorter this way.\n{name}.opt-level = \"s\"\n")
+}
+
 /// The end of the manifest of a package that rustc does not optimise. Cargo reports the
 /// optimisation level of the profile. The levels of the packages apply even if the user's
 /// environment overrides the profile.
