@@ -21,6 +21,7 @@ use indexmap::IndexMap;
 use crate::ids::{ComponentId, EventId, LabelId, NodeId};
 use crate::lies::Fact;
 use crate::observer::{Monitor, Observer};
+use crate::report::Limit;
 use crate::space::collapse::{CollapsedStates, Missing, MissingEntry, Successors};
 use crate::space::component::LocalTransition;
 use crate::space::steps::TransitionCache;
@@ -28,6 +29,9 @@ use crate::space::steps::TransitionCache;
 /// The maximum work for the components that internal steps reach from one component. A process can
 /// take infinitely many internal steps, and each can leave one more message in its component.
 const INTERNAL_MAX: u64 = 1 << 14;
+
+/// Whether the search for these components goes on after it has taken so many bytes.
+pub(crate) type GoesOn<'a> = dyn FnMut(u64) -> ControlFlow<Limit> + 'a;
 
 /// Whether steps with some labels change nothing for a search, wherever in a run they happen.
 pub(crate) type Ignores<'a> = dyn Fn(&Monitor, &[LabelId]) -> bool + 'a;
@@ -136,8 +140,8 @@ impl Transactions {
         }
     }
 
-    /// Finds the transactions of a component. `ignores` says which labels do not matter in the
-    /// view. Breaks if the node has so many internal steps that transactions are of no use.
+    /// Finds the missing transactions of a component. `ignores` says which labels do not matter in
+    /// the view. The limit is [`Limit::Reduced`] if the node has too many internal steps.
     pub(crate) fn find<P: Process>(
         &mut self,
         node: NodeId,
@@ -147,10 +151,8 @@ impl Transactions {
         collapsed: &mut CollapsedStates,
         cache: &mut TransitionCache<'_, P>,
         observer: &mut dyn Observer<P>,
-    ) -> ControlFlow<()> {
-        if self.of(node, component, view).is_some() {
-            return ControlFlow::Continue(());
-        }
+        goes_on: &mut GoesOn<'_>,
+    ) -> ControlFlow<Limit> {
         let known = loop {
             let changes = observer.rules().changes();
             let mut search = InternalSteps {
@@ -164,7 +166,7 @@ impl Transactions {
                 ended: Vec::new(),
                 unknown_facts: BTreeSet::new(),
             };
-            search.run(component)?;
+            search.run(component, goes_on)?;
             let all = search.needed();
             // A step that was seen for the first time may have added rules for steps that were
             // judged before.
@@ -204,16 +206,18 @@ struct InternalSteps<'s, 'c, P: Process> {
 }
 
 impl<P: Process> InternalSteps<'_, '_, P> {
-    /// Follows all internal steps, and breaks if they are too many.
-    fn run(&mut self, component: ComponentId) -> ControlFlow<()> {
+    /// Follows all internal steps.
+    fn run(&mut self, component: ComponentId, goes_on: &mut GoesOn<'_>) -> ControlFlow<Limit> {
         self.intermediate.push(Intermediate { component, needs: Vec::new(), from: Vec::new() });
         let mut numbers = BTreeMap::from([(component, vec![0])]);
         let work_max = self.collapsed.work() + INTERNAL_MAX;
+        let first_bytes = self.collapsed.bytes() + self.cache.bytes();
         let mut at = 0;
         while at < self.intermediate.len() {
             if self.collapsed.work() + self.intermediate.len() as u64 > work_max {
-                return ControlFlow::Break(());
+                return ControlFlow::Break(Limit::Reduced);
             }
+            goes_on((self.collapsed.bytes() + self.cache.bytes()).saturating_sub(first_bytes))?;
             for step in self.steps(self.intermediate[at].component) {
                 let facts = self.collapsed.needs(step.event).to_vec();
                 let unknown_facts: Vec<Fact> =

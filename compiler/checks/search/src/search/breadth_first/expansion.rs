@@ -194,6 +194,12 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             Some(witness_search) => witness_search.ignores(stage(), labels, rules),
             None => rules.ignores(labels, &view),
         };
+        let progress = Progress { states: self.visited.len(), ..self.last_progress };
+        // A process whose state grows with each internal step would fill the memory.
+        let mut goes_on = |bytes| match bytes > self.options.memory_max_bytes / 4 {
+            true => ControlFlow::Break(Limit::Reduced),
+            false => (self.progress)(&progress).map_break(|()| Limit::Stopped),
+        };
         let found = self.transactions.as_mut().expect("only such a search misses them").find(
             NodeId::new(missing.column.number()),
             missing.component,
@@ -202,11 +208,9 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             &mut self.collapsed,
             &mut self.cache,
             self.observer,
+            &mut goes_on,
         );
-        found.map_break(|()| End::Limit(Limit::Reduced))?;
-        // This can take as long as exploring many states.
-        let progress = Progress { states: self.visited.len(), ..self.last_progress };
-        (self.progress)(&progress).map_break(|()| End::Limit(Limit::Stopped))
+        found.map_break(End::Limit)
     }
 
     /// Extends the automorphisms to the new entries, and ends the search if one is wrong.
