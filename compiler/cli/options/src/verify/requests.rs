@@ -67,8 +67,8 @@ fn assign_overrides(
     Ok(())
 }
 
-/// Leaves each request the named claims that apply to it, and removes the requests to which no name
-/// after `--only` applies.
+/// Leaves each request the named claims that apply to it. With `--only`, it removes the requests to
+/// which no name applies, neither after `--only` nor after `--check`.
 fn assign_claims(requests: &mut Vec<Request<'_>>, frontend: &impl Frontend) -> Result {
     let mut references = Vec::new();
     for Request { pair, overrides, .. } in requests.iter() {
@@ -84,14 +84,17 @@ fn assign_claims(requests: &mut Vec<Request<'_>>, frontend: &impl Frontend) -> R
     let has_only = requests.iter().any(|request| !request.selection.only.is_empty());
     for ((request, own), own_claims) in requests.iter_mut().zip(&references).zip(&claimed) {
         let is_defined = |name: &String| own.claim(name).is_ok() || is_unknown(name);
-        if let Question::Claims(checked) = &mut request.settings.question {
-            checked.retain(is_defined);
-        }
         // Another specification may use the name of a claim for a mere helper of the type `Bool`.
         request.selection.only.retain(|name| {
             let is_claimed = claimed.iter().any(|names| names.contains(name));
             if is_claimed { own_claims.contains(name) } else { is_defined(name) }
         });
+        if let Question::Claims(checked) = &mut request.settings.question {
+            checked.retain(is_defined);
+            if has_only && request.selection.only.is_empty() {
+                request.selection.only = std::mem::take(checked);
+            }
+        }
     }
     requests.retain(|request| !has_only || !request.selection.only.is_empty());
     Ok(())
