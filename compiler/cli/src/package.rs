@@ -91,8 +91,12 @@ pub fn optimised(name: &str) -> String {
 }
 
 /// The lines after [`optimised`] for a package that is not for deployment. The key has no version,
-/// because cargo would refuse it beside the same name in the user's settings.
+/// because cargo would refuse it beside the same name in the user's settings. So a package that is
+/// named like a dependency gets no lines: cargo would compile that dependency again.
 pub fn quick(name: &str) -> String {
+    if lock::has_dependency(name) {
+        return String::new();
+    }
     format!("# A build after an edit is shorter this way.\n{name}.opt-level = \"s\"\n")
 }
 

@@ -32,6 +32,11 @@ pub fn lock(name: &str) -> String {
     format!("{head}\n{}", entries.collect::<String>())
 }
 
+/// Whether a package can depend on one with this name.
+pub fn has_dependency(name: &str) -> bool {
+    LOCKED.split(ENTRY).any(|entry| is_foreign(entry) && value(entry, "name") == name)
+}
+
 fn order(entry: &str) -> (&str, bool) {
     (value(entry, "name"), is_foreign(entry))
 }

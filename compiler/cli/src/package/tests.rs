@@ -1,7 +1,7 @@
 //! Tests.
 
 use super::lock::lock;
-use super::{name, program};
+use super::{name, program, quick};
 
 #[test]
 fn a_package_is_called_like_the_file_where_cargo_allows_it() {
@@ -22,6 +22,12 @@ fn a_package_is_called_like_the_file_where_cargo_allows_it() {
     assert_eq!(name("evc_runtime.evml", "main"), "spec-evc_runtime");
     assert_eq!(name("-", "deps"), "spec-deps");
     assert_eq!(name("-", "ring"), "ring");
+}
+
+#[test]
+fn a_quick_build_changes_the_level_of_no_dependency() {
+    assert!(quick("paxos").ends_with("\npaxos.opt-level = \"s\"\n"));
+    assert_eq!([quick("ring"), quick("tokio")], ["", ""]);
 }
 
 /// The names of the packages in a lock file, with the dependencies of the package.
