@@ -61,7 +61,9 @@ impl Case {
         words.extend(more.iter().map(ToString::to_string));
         for [name, value] in USUAL {
             let has = |name| words.iter().any(|word| word == name);
-            if !(has(name) || name == "--local" && has("--plain")) {
+            let is_refused =
+                name == "--local" && has("--plain") || name == "--max-states" && has("mixed");
+            if !has(name) && !is_refused {
                 words.extend([name, value].map(str::to_owned));
             }
         }

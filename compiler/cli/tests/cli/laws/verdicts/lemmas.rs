@@ -131,7 +131,9 @@ fn mixed_report(case: &Case) -> String {
         *text = lines.map(|line| format!("{line}\n")).collect();
     }
     let options = ["--search", "mixed", "--runs", "520", "--trace", &case.path("mixed.jsonl")];
-    end_of(evc(&["verify"]).args(case.variant(input, "alone").words(&options)), b"").out
+    let ended = end_of(evc(&["verify"]).args(case.variant(input, "alone").words(&options)), b"");
+    assert_ne!(ended.status, Some(2), "{}", ended.err);
+    ended.out
 }
 
 /// The counterexample of these runs.
