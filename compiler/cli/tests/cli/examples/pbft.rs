@@ -160,7 +160,7 @@ fn mistakes_violate_the_invariants_of_the_proof() {
         a view change does not tell what was prepared: invariant-4-8-1
         a view change comes without its proof: invariant-4-2-6
         a replica commits what only itself has prepared: invariant-4-2-6
-        a request counts again with the same timestamp: invariant-5-3-1
+        a request counts again with the same timestamp: invariant-5-3-1, pbft_right_replies
         a checkpoint is taken too early: invariant-5-3-2
         a checkpoint leaves out the last replies: invariant-5-3-2
         a replica forgets what others do not have yet: invariant-4-2-6
