@@ -32,7 +32,7 @@ function summary(output: string): string {
 export class Results {
   readonly #output = byId("output");
   readonly #status = byId("status");
-  readonly #frame = byId<HTMLIFrameElement>("frame");
+  #frame = byId<HTMLIFrameElement>("frame");
   readonly #stop = byId<HTMLButtonElement>("stop");
   readonly #select = tabs(byId("result-tabs"));
   #worker: Worker | undefined;
@@ -47,7 +47,6 @@ export class Results {
     });
     byId("earlier").addEventListener("click", () => this.#step(-1));
     byId("later").addEventListener("click", () => this.#step(1));
-    this.#frame.addEventListener("load", () => this.#step(1));
     addEventListener("message", ({ source, data }: MessageEvent<Visited>) => {
       if (source !== this.#frame.contentWindow) return;
       const { event, header, node } = data;
@@ -132,11 +131,14 @@ export class Results {
     this.#hasVisited = false;
     this.visit(undefined, false);
     if (page === undefined) return;
-    URL.revokeObjectURL(this.#frame.dataset.address ?? "");
+    URL.revokeObjectURL(this.#frame.src);
+    // Each chart gets a new frame. In one that has just been hidden, Chromium may never lay out the next page.
+    const frame = this.#frame.cloneNode() as HTMLIFrameElement;
     // The chart changes its own address, which it cannot do in a frame with `srcdoc`.
-    const address = URL.createObjectURL(new Blob([page as Uint8Array<ArrayBuffer>, FRAMED], { type: "text/html" }));
-    this.#frame.dataset.address = address;
-    this.#frame.contentWindow?.location.replace(address);
+    frame.src = URL.createObjectURL(new Blob([page as Uint8Array<ArrayBuffer>, FRAMED], { type: "text/html" }));
+    frame.addEventListener("load", () => this.#step(1));
+    this.#frame.replaceWith(frame);
+    this.#frame = frame;
   }
 
   #step(step: -1 | 1): void {
