@@ -73,7 +73,7 @@ onPage("a search leads to a section, whose example has colours and runs in the p
   await example.locator(".try").click();
   await page.waitForSelector("main:not([inert]) #verify");
   await page.click("#verify");
-  assert.equal(await verdict(page), "guarantee once: violated");
+  assert.equal(await verdict(page), "guarantee once: violated\nguarantee served: not checked, because something else is violated");
   const [manual] = await Promise.all([page.waitForEvent("popup"), page.click("#guide a")]);
   await manual.locator("h1", { hasText: "Verification" }).waitFor();
 });
