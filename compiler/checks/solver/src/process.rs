@@ -135,7 +135,7 @@ impl Solver {
     }
 
     /// Limits the work for each verification condition, in the units of z3's `rlimit`. With a low
-    /// limit, [`prove`](crate::prove) gives up sooner on false claims, and on some true ones.
+    /// limit, a prover gives up sooner on false claims, and on some true ones.
     pub fn limit_work(&mut self, work: u64) {
         self.work_max = work.max(1);
     }

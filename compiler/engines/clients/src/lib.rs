@@ -29,7 +29,7 @@ pub enum Language {
 
 impl Language {
     /// The file with the types of some messages and their client. Programs use the names of
-    /// [`Style::RELEASED`], so TypeScript and Go get the plain ones as aliases.
+    /// the first releases, so TypeScript and Go get the plain ones as aliases.
     pub fn client(self, messages: &Messages<'_>) -> String {
         let released = Interface::new(messages, Style::RELEASED);
         let plain = |style| Interface::new(messages, style);

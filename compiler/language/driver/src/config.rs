@@ -1,7 +1,7 @@
 //! Configurations, checked against their specification.
 //!
 //! There are two formats, TOML and that of EventML's tools; the extension of the file name selects
-//! one. Both are read into the same [`Document`](evc_config::Document) and then checked, so they
+//! one. Both are read into the same [`Document`] and then checked, so they
 //! have the same meaning and the same diagnostics. [`evc_config`] reads TOML and checks what needs
 //! no specification, also for nodes. Reading order: `emlc` reads the other format; `check` and
 //! `messages` check types and headers; `forms` handles syntax that configurations have and evml
