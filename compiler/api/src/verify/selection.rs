@@ -37,10 +37,13 @@ pub(super) struct Selected {
 }
 
 impl Selection {
-    /// The same selection in each scenario of a configuration that checks one of its claims.
-    pub fn scenarios(&self, deployment: &Deployment) -> Vec<Self> {
-        let is_selected =
-            |it: &Expectation| self.only.is_empty() || self.only.contains(&it.claim.text);
+    /// The same selection in each scenario of a configuration that checks one of its claims, or a
+    /// proposition that the settings name.
+    pub fn scenarios(&self, deployment: &Deployment, settings: &Settings) -> Vec<Self> {
+        let is_checked =
+            |name: &String| matches!(&settings.question, Question::Claims(it) if it.contains(name));
+        let is_named = |name: &String| self.only.contains(name) || is_checked(name);
+        let is_selected = |it: &Expectation| self.only.is_empty() || is_named(&it.claim.text);
         let all = deployment.configuration.suite.scenarios.iter();
         let wanted = all.filter(|scenario| scenario.expectations.iter().any(is_selected));
         wanted.map(|scenario| Self { scenario: Some(scenario.clone()), ..self.clone() }).collect()

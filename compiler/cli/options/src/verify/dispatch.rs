@@ -60,7 +60,8 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         let answer = command.verify(deployment, settings, selection, &unsearched, &results)?;
         results.add(name.to_string(), answer);
         command.writes_runs = false;
-        for selection in selection.scenarios(deployment).iter().filter(|_| has_scenarios) {
+        let scenarios = selection.scenarios(deployment, settings);
+        for selection in scenarios.iter().filter(|_| has_scenarios) {
             let name = format!("{name}, scenario {}", selection.scenario().expect("it is one"));
             command.announce(&name, &results)?;
             let answer = command.verify(deployment, settings, selection, &unsearched, &results)?;

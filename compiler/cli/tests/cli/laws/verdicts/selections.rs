@@ -66,11 +66,13 @@ fn report(case: &Case, is_scenario: bool) -> Compared<Report> {
     let arguments: Arguments = parse(["verify".to_owned()].into_iter().chain(case.words(&[])));
     let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
     let deployment = &specification.configure(case.path("f.toml")).map_err(told)?;
+    let settings = &arguments.settings();
+    let all = arguments.selection();
     let selection: Selection = match is_scenario {
-        true => arguments.selection().scenarios(deployment).pop().expect("it has the claim"),
-        false => arguments.selection(),
+        true => all.scenarios(deployment, settings).pop().expect("it has the claim"),
+        false => all,
     };
-    verify_selected(deployment, &arguments.settings(), &selection, &Plain, |_| Ok(())).map_err(told)
+    verify_selected(deployment, settings, &selection, &Plain, |_| Ok(())).map_err(told)
 }
 
 fn words(status: &Status) -> &'static str {
