@@ -27,6 +27,7 @@ use crate::ast::{Item, Program};
 use crate::fixity::Scope;
 use crate::parser::parse_including;
 use crate::reading::Fields;
+use crate::relaxed::is_reserved;
 use doc::{Doc, concat, end, nest, token};
 pub use fragments::Fragments;
 
@@ -115,7 +116,26 @@ impl Printer {
         }
         items(self, &program.properties, &mut parts);
         parts.push(end());
-        concat(parts.into_iter().flat_map(|part| [part.begin(), Doc::Hard]))
+        let mut doc = concat(parts.into_iter().flat_map(|part| [part.begin(), Doc::Hard]));
+        glue_reserved_names(&mut doc);
+        doc
+    }
+}
+
+/// Keeps blanks away from a dot before a reserved word, as in the pattern `head.data`. With blanks,
+/// the word would be no name.
+fn glue_reserved_names(doc: &mut Doc) {
+    let mut leaves = Vec::new();
+    doc.leaves(&mut leaves);
+    for at in 1..leaves.len() {
+        if let Some([dot, word]) = leaves.get_mut(at - 1..=at)
+            && dot.text == "."
+            && word.is_name
+            && is_reserved(&word.text)
+        {
+            dot.is_glued = true;
+            word.is_glued = true;
+        }
     }
 }
 

@@ -3,7 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::lexer::Spanned;
+use evc_base::FileId;
+
+use crate::lexer::{Spanned, lex};
 use crate::nesting::ends_term;
 use crate::token::Token;
 
@@ -87,6 +89,11 @@ fn token<'s>(tokens: &[Spanned<'s>], at: Option<usize>) -> Option<Token<'s>> {
 
 fn rename<'s>(tokens: &mut [Spanned<'s>], at: usize, name: &'s str) {
     tokens.get_mut(at).expect("the word is there").1 = Token::Ident(name);
+}
+
+/// Whether a word is a name only where [`name_fields`] makes it one.
+pub(crate) fn is_reserved(word: &str) -> bool {
+    matches!(&lex(FileId(0), word, 0).0[..], [token] if reserved_word(word, token).is_some())
 }
 
 /// The text of a token, if it is a reserved word that is no expression or name by itself.

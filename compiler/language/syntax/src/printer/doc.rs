@@ -41,6 +41,8 @@ pub(super) struct Leaf {
     pub(super) first: bool,
     /// Whether a line break after it is preserved, as after the `=` before a body.
     pub(super) opens: bool,
+    /// Whether it is a name, even if it is spelled like a reserved word.
+    pub(super) is_name: bool,
     /// Whether it must touch the token before it, as the dot and the name of a field do.
     pub(super) is_glued: bool,
     /// Whether an empty line precedes it in the source.
@@ -82,6 +84,7 @@ fn leaf(text: SmolStr, role: Role) -> Doc {
         role,
         first: false,
         opens: false,
+        is_name: false,
         is_glued: false,
         blank: false,
         broken: false,
@@ -117,6 +120,15 @@ pub(super) fn glued(text: &str) -> Doc {
     let mut doc = token(text);
     if let Doc::Leaf(leaf) = &mut doc {
         leaf.is_glued = true;
+    }
+    doc
+}
+
+/// A token that is a name.
+pub(super) fn identifier(text: &str) -> Doc {
+    let mut doc = token(text);
+    if let Doc::Leaf(leaf) = &mut doc {
+        leaf.is_name = true;
     }
     doc
 }

@@ -162,6 +162,9 @@ impl Writer {
     }
 
     fn leaf(&mut self, leaf: &Leaf, indent: usize) {
+        if leaf.is_glued {
+            self.pending = Pending::Nothing;
+        }
         if let Pending::Newline { forced: true, .. } = self.pending {
             self.newline(indent, false);
         }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use crate::ast::{Literal, Name, Pattern, PatternKind, Quantifier, Type, TypeKind};
 
 use super::Printer;
-use super::doc::{Doc, align, concat, group, token};
+use super::doc::{Doc, align, concat, group, identifier, token};
 
 /// How tightly the context of a pattern or type binds (`types.md` of the manual).
 /// Terms that bind less tightly get parentheses.
@@ -27,7 +27,7 @@ pub(super) enum Tightness {
 
 /// A name.
 pub(super) fn name(name: &Name) -> Doc {
-    token(&name.text)
+    identifier(&name.text)
 }
 
 /// `forall` or `exists`

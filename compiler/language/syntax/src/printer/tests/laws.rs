@@ -185,3 +185,25 @@ fn the_deepest_texts() {
         check(&text(deepest.unwrap()));
     }
 }
+
+#[test]
+fn a_reserved_word_stays_a_name_after_any_dot() {
+    let texts = [
+        "let f l = case l of x.WORD => x ;;",
+        "let f x = (x (* a *)).WORD -1 (* b *) ;;",
+        "let f = 1.WORD ;;",
+        "let f = [].WORD.WORD ;;",
+        "let f = \\x.WORD x ;;",
+        "let f = \\x:Int.WORD\n ;;",
+        "let f = forall x:Int.WORD ;;",
+        "volatile X.WORD ;;",
+    ];
+    let long = "x".repeat(100);
+    for word in ["data", "type", "class", "in", "of", "on", "with", "main"] {
+        for text in texts.map(|text| text.replace("WORD", word)) {
+            check(&text);
+            check(&text.replace('x', &long));
+            check(&format!("type T = {{{word} : Int}}\n{text}"));
+        }
+    }
+}
