@@ -40,12 +40,12 @@ async function evc(
   const options = { location: vscode.ProgressLocation.Notification, title, cancellable: true };
   return vscode.window.withProgress(options, async (progress, token) => {
     let hint: string | undefined;
-    const tell = (errors: string): void => {
-      const growth = GROWTH.exec(errors)?.[1];
+    const tell = (told: string): void => {
+      const growth = GROWTH.exec(told)?.[1];
       // Without a button, the editor would show only the first line.
       if (hint === undefined && growth !== undefined) void vscode.window.showWarningMessage(growth, "OK");
       hint ??= growth;
-      const line = errors.match(PROGRESS)?.at(-1)?.trim();
+      const line = told.match(PROGRESS)?.[0].trim();
       // The time up to a limit says nothing about a search that does not end.
       const message = hint === undefined ? line : line?.replace(/, at most .* more/, "");
       if (message !== undefined) progress.report({ message });

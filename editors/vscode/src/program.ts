@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import * as path from "node:path";
+import { createInterface } from "node:readline";
 import * as vscode from "vscode";
 
 import { choose, type Launcher } from "./launcher";
@@ -35,12 +36,12 @@ export async function tellMissing(why: string): Promise<void> {
   }
 }
 
-/** Runs evc beside a file, and hands on its errors as they come. Rejects if it cannot be started. */
+/** Runs evc beside a file, and hands on each line of its errors as it comes. Rejects if it cannot be started. */
 export function run(
   file: vscode.Uri,
   args: string[],
   token?: vscode.CancellationToken,
-  hear?: (errors: string) => void,
+  hear?: (line: string) => void,
 ): Promise<Outcome> {
   return new Promise((resolve, reject) => {
     const cwd = path.dirname(file.fsPath);
@@ -50,10 +51,9 @@ export function run(
     const cancelled = token?.onCancellationRequested(() => child.kill());
     let [output, errors] = ["", ""];
     child.stdout.setEncoding("utf8").on("data", (text: string) => (output += text));
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      errors += text;
-      hear?.(text);
-    });
+    child.stderr.setEncoding("utf8").on("data", (text: string) => (errors += text));
+    // A pipe can deliver a line in pieces.
+    if (hear) createInterface({ input: child.stderr }).on("line", (line) => hear(`${line}\n`));
     child.on("error", (error) => {
       cancelled?.dispose();
       reject(error);
