@@ -99,9 +99,9 @@ class Editor {
     return this.#pick("F1", `>${title}`);
   }
 
-  /** The tab of a file, while it is the active one. */
-  tab(file) {
-    return this.page.locator(`.tab.active[data-resource-name="${file}"]`);
+  /** The text of a file, while it is shown. Its tab appears sooner, when the palette still lacks the commands for its language. */
+  text(file) {
+    return this.page.locator(`.editor-instance .monaco-editor[data-uri$="${file}"]`).first();
   }
 
   /** Closes all tabs and messages, and opens a file. */
@@ -109,7 +109,7 @@ class Editor {
     await this.command("View: Close All Editors");
     await this.command("Notifications: Clear All Notifications");
     await this.#pick("Control+P", file);
-    await this.tab(file).waitFor();
+    await this.text(file).waitFor();
   }
 
   /** A message of the kind `info`, `warning` or `error`. */

@@ -43,7 +43,7 @@ async function write(editor, page) {
   await editor.open("kiosk.evml");
   await editor.command("evml: Simulate");
   await editor.message("error", /kiosk.toml:\d+:\d+: error.*expected `Loc`/).waitFor();
-  await editor.tab("kiosk.toml").waitFor();
+  await editor.text("kiosk.toml").waitFor();
   await problems.filter({ hasText: "expected `Loc`" }).waitFor();
   await editor.picture("configuration");
   await editor.command("View: Toggle Panel Visibility");
@@ -77,7 +77,7 @@ async function write(editor, page) {
 
   await editor.command("View: Close All Editors");
   await editor.command("evml: New Example Specification");
-  await editor.tab("counter.evml").waitFor();
+  await editor.text("counter.evml").waitFor();
   await editor.command("evml: Verify");
   await editor.message("info", "verified: in every state").waitFor();
   await editor.command("evml: Simulate");
@@ -97,7 +97,7 @@ test("with an installed evc", async () => {
   await withEditor({ name: "installed", evc: built, files }, async (editor, page) => {
     await write(editor, page);
     await editor.command("evml: Show Generated Rust");
-    await editor.tab("shop.rs").waitFor();
+    await editor.text("shop.rs").waitFor();
   });
 });
 
