@@ -1,8 +1,9 @@
 //! Limits how deeply functions of a specification can nest their calls.
 //!
-//! Engines recurse where the specification does. A deep recursion continues on a new stack, and
-//! more than [`CALLS_MAX`] nested applications of recursive functions are a fault, so that no
-//! specification exhausts the caller's stack. All engines count the same applications.
+//! Engines recurse where the specification does. A recursion that has filled its share of the
+//! caller's stack continues on a new one, and more than [`CALLS_MAX`] nested applications of
+//! recursive functions are a fault, so that no specification exhausts the caller's stack. All
+//! engines count the same applications.
 //!
 //! A *tail call* is an application of a function in its own body whose value is the function's
 //! result. It does not nest, but begins the next turn of a loop. More than [`TAIL_CALLS_MAX`] in a
@@ -27,8 +28,8 @@ pub const TAIL_CALLS_MAX: u32 = 100_000;
 /// may call itself through several function values.
 const VALUES_MAX: u32 = 40_000;
 
-/// How many applications fit on the caller's stack.
-const CALLS_HERE: u32 = 24;
+/// How many applications nest before their use of the stack is measured, which costs time.
+const CALLS_UNMEASURED: u32 = 24;
 
 /// The nested applications of a thread.
 #[derive(Clone)]
@@ -39,7 +40,7 @@ struct Depth {
     values: Cell<u32>,
     /// All applications on the stack, including those of other functions.
     stacked: Cell<u32>,
-    /// The address at which the stack is nearly full. It is set after [`CALLS_HERE`] applications.
+    /// The address at which the stack is nearly full. It is set at [`CALLS_UNMEASURED`].
     floor: Cell<Floor>,
 }
 
@@ -151,11 +152,20 @@ impl Depth {
     fn inside<T: Send>(&self, apply: impl FnOnce() -> T + Send) -> T {
         let stacked = self.stacked.get() + 1;
         self.stacked.set(stacked);
-        let has_room =
-            stacked < CALLS_HERE || stacked > CALLS_HERE && !self.floor.get().is_reached();
+        let has_room = stacked < CALLS_UNMEASURED
+            || stacked > CALLS_UNMEASURED && !self.floor.get().is_reached()
+            || stacked == CALLS_UNMEASURED && self.begins_to_measure();
         let result = if has_room { apply() } else { self.elsewhere(apply) };
         self.stacked.set(stacked - 1);
         result
+    }
+
+    /// Sets the floor, and returns whether the stack has room above it.
+    #[cold]
+    #[inline(never)]
+    fn begins_to_measure(&self) -> bool {
+        self.floor.set(Floor::of_this_stack());
+        !self.floor.get().is_reached()
     }
 
     /// Applies a function on a sufficiently large stack, which may be that of another thread.

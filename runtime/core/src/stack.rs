@@ -31,6 +31,11 @@ const BYTES_MIN: usize = 1 << 24;
 /// How many stacks of the largest size must fit at once, beside the other memory of the process.
 const STACKS_MAX: usize = 16;
 
+/// How many bytes a recursion may use of a stack that this module has not made, and whose size is
+/// thus unknown. Rust gives a thread 2 MiB, and the main thread has 1 MiB on Windows. These bytes
+/// hold about a thousand calls, which take as long as the start of a thread.
+const BORROWED_BYTES: usize = 256 << 10;
+
 /// The limit at which a stack counts as nearly full: a quarter of it is left.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Floor(usize);
@@ -38,6 +43,14 @@ pub struct Floor(usize);
 impl Floor {
     /// An unknown position.
     pub const UNKNOWN: Self = Self(0);
+
+    /// The limit for a recursion that begins here.
+    pub(crate) fn of_this_stack() -> Self {
+        match OWN.get() {
+            Some(stack) => stack.floor(),
+            None => Self(here().saturating_sub(BORROWED_BYTES)),
+        }
+    }
 
     /// Whether the caller, running on the stack of this limit, has passed the limit.
     #[inline]

@@ -1,3 +1,5 @@
+use std::thread::{self, ThreadId};
+
 use super::{CALLS_MAX, TAIL_CALLS_MAX, Turns, deeper, within};
 use crate::fault::{Fault, FaultKind, Site};
 
@@ -45,4 +47,39 @@ fn dig_elsewhere(depth: u32) -> u32 {
 #[test]
 fn recursion_goes_on_where_a_stack_is_full() {
     assert_eq!(dig_elsewhere(30), 8_000);
+}
+
+/// The thread on which the innermost of some nested calls runs.
+fn innermost_thread(depth: u32) -> ThreadId {
+    if depth == 0 {
+        return thread::current().id();
+    }
+    within(|| innermost_thread(depth - 1)).expect("it is not too deep")
+}
+
+#[test]
+fn only_a_deep_recursion_starts_a_thread() {
+    let own = thread::current().id();
+    for depth in [1, 23, 24, 25, 30, 200] {
+        assert_eq!(innermost_thread(depth), own, "{depth} levels");
+    }
+    assert_ne!(innermost_thread(CALLS_MAX), own);
+    assert_eq!(innermost_thread(200), own, "a deep recursion leaves no trace");
+}
+
+/// Takes 8 KiB of the stack each time.
+fn count_with_large_frames(depth: u32) -> u32 {
+    let room = std::hint::black_box([1; 2 << 10]);
+    if depth == 0 {
+        return 0;
+    }
+    let below = within(|| count_with_large_frames(depth - 1)).expect("it is not too deep");
+    below + std::hint::black_box(&room)[7]
+}
+
+#[test]
+fn the_deepest_recursion_is_safe_on_a_small_thread() {
+    let counts = || (count(CALLS_MAX), count_with_large_frames(CALLS_MAX));
+    let thread = thread::Builder::new().stack_size(1 << 20).spawn(counts).expect("it starts");
+    assert_eq!(thread.join().expect("it does not panic"), (Ok(CALLS_MAX), CALLS_MAX));
 }
