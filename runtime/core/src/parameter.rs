@@ -72,26 +72,31 @@ macro_rules! params {
     ) => {
         impl $(<$($Param: $crate::Datum + $crate::Parameter),+>)? $Params $(<$($Param),+>)? {
             /// The parameters' names in the specification, in order.
-            pub const NAMES: &'static [&'static str] =
+            pub const NAMES: &'static [&'static ::core::primitive::str] =
                 &[$($crate::named!($field $($name)?)),*];
 
             /// The parameters with those values, in the order of [`Self::NAMES`].
             ///
             /// # Errors
             /// All values that are missing or have another type.
-            pub fn from_values(values: &[$crate::Value]) -> Result<Self, String> {
+            pub fn from_values(
+                values: &[$crate::Value],
+            ) -> ::core::result::Result<Self, ::std::string::String> {
                 let mut values = $crate::Values::new(values);
                 let _ = &mut values;
                 $(let $field = values.next($crate::named!($field $($name)?), $ty);)*
-                let wrong: &[Option<&String>] = &[$($field.as_ref().err()),*];
-                let wrong: Vec<&str> = wrong.iter().flatten().map(|error| error.as_str()).collect();
-                if !wrong.is_empty() {
-                    return Err(wrong.join("; "));
-                }
-                Ok(Self { $($field: $field?),* })
+                $crate::parameter::join_errors(&[$($field.as_ref().err()),*])?;
+                ::core::result::Result::Ok(Self { $($field: $field?),* })
             }
         }
     };
+}
+
+/// Fails with the errors of all parameters, if any has one.
+#[doc(hidden)]
+pub fn join_errors(errors: &[Option<&String>]) -> Result<(), String> {
+    let errors: Vec<&str> = errors.iter().flatten().map(|error| error.as_str()).collect();
+    if errors.is_empty() { Ok(()) } else { Err(errors.join("; ")) }
 }
 
 /// The specification's name for a field: the field's own, or the given one.
@@ -99,7 +104,7 @@ macro_rules! params {
 #[macro_export]
 macro_rules! named {
     ($field:ident) => {
-        stringify!($field)
+        ::core::stringify!($field)
     };
     ($field:ident $name:literal) => {
         $name

@@ -31,7 +31,7 @@ macro_rules! record {
         impl $(<$($Param: $crate::Datum + $crate::Parameter),+>)? $crate::Parameter
             for $Struct $(<$($Param),+>)?
         {
-            fn from_value(value: &$crate::Value) -> Option<Self> {
+            fn from_value(value: &$crate::Value) -> ::core::option::Option<Self> {
                 $crate::record!(@read Parameter, value, $($field $($name)?),+)
             }
 
@@ -48,18 +48,18 @@ macro_rules! record {
                 $crate::record!(@fields $($field $($name)?),+).with(values)
             }
 
-            fn from_value(value: &$crate::Value) -> Option<Self> {
+            fn from_value(value: &$crate::Value) -> ::core::option::Option<Self> {
                 $crate::record!(@read Datum, value, $($field $($name)?),+)
             }
 
-            fn encode(&self, out: &mut Vec<u8>) {
+            fn encode(&self, out: &mut ::std::vec::Vec<::core::primitive::u8>) {
                 $($crate::Datum::encode(&self.$field, out);)+
             }
 
             fn decode(
                 input: &mut $crate::wire::Reader<'_>,
-            ) -> Result<Self, $crate::wire::WireError> {
-                Ok(Self { $($field: $crate::Datum::decode(input)?),+ })
+            ) -> ::core::result::Result<Self, $crate::wire::WireError> {
+                ::core::result::Result::Ok(Self { $($field: $crate::Datum::decode(input)?),+ })
             }
 
             fn each_signed(&self, visit: &mut $crate::canonical::Visit<'_>) {
@@ -68,7 +68,7 @@ macro_rules! record {
         }
 
         impl $(<$($Param: $crate::Datum),+>)? $crate::Parameter for $Struct $(<$($Param),+>)? {
-            fn from_value(value: &$crate::Value) -> Option<Self> {
+            fn from_value(value: &$crate::Value) -> ::core::option::Option<Self> {
                 $crate::Datum::from_value(value)
             }
 
@@ -78,14 +78,18 @@ macro_rules! record {
         }
     };
     (@fields $($field:ident $($name:literal)?),+) => {{
-        static FIELDS: std::sync::LazyLock<$crate::record::Fields> = std::sync::LazyLock::new(|| {
-            $crate::record::Fields::new([$($crate::named!($field $($name)?)),+])
-        });
+        static FIELDS: ::std::sync::LazyLock<$crate::record::Fields> =
+            ::std::sync::LazyLock::new(|| {
+                $crate::record::Fields::new([$($crate::named!($field $($name)?)),+])
+            });
         &*FIELDS
     }};
     (@read $Trait:ident, $value:ident, $($field:ident $($name:literal)?),+) => {{
-        let $crate::Value::Record(record) = $value else { return None };
-        let mut values = record.in_order(&[$($crate::named!($field $($name)?)),+])?.into_iter();
-        Some(Self { $($field: $crate::$Trait::from_value(values.next()?)?),+ })
+        let $crate::Value::Record(record) = $value else { return ::core::option::Option::None };
+        let values = record.in_order(&[$($crate::named!($field $($name)?)),+])?;
+        let mut values = ::core::iter::IntoIterator::into_iter(values);
+        ::core::option::Option::Some(Self {
+            $($field: $crate::$Trait::from_value(::core::iter::Iterator::next(&mut values)?)?),+
+        })
     }};
 }

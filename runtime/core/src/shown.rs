@@ -46,7 +46,7 @@ macro_rules! tuple {
         }
 
         impl $(<$($Param: $crate::Datum),+>)? $crate::Saved for $Struct $(<$($Param),+>)? {
-            fn save(&self, out: &mut Vec<u8>) {
+            fn save(&self, out: &mut ::std::vec::Vec<::core::primitive::u8>) {
                 $($crate::Datum::encode(&self.$field, out);)*
             }
         }
@@ -56,8 +56,8 @@ macro_rules! tuple {
         {
             fn load(
                 input: &mut $crate::wire::Reader<'_>,
-            ) -> Result<Self, $crate::wire::WireError> {
-                Ok(Self { $($field: $crate::Datum::decode(input)?),* })
+            ) -> ::core::result::Result<Self, $crate::wire::WireError> {
+                ::core::result::Result::Ok(Self { $($field: $crate::Datum::decode(input)?),* })
             }
         }
     };

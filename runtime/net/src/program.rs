@@ -51,6 +51,8 @@ impl<Params> WithoutConstructors for Params {}
 /// evc_net::program!(Ring, "leader-ring", spec);
 /// ```
 ///
+/// The type is private unless a visibility precedes its name, as in `pub Ring`.
+///
 /// Rust types for the type parameters of the specification follow the module, in the order of their
 /// declarations:
 ///
@@ -68,33 +70,33 @@ impl<Params> WithoutConstructors for Params {}
 /// ```
 #[macro_export]
 macro_rules! program {
-    ($Name:ident, $name:literal, $spec:ident) => {
-        $crate::program!($Name, $name, $spec, |params| <$spec::Messages>::of(params));
+    ($vis:vis $Name:ident, $name:literal, $spec:ident) => {
+        $crate::program!($vis $Name, $name, $spec, |params| <$spec::Messages>::of(params));
     };
-    ($Name:ident, $name:literal, $spec:ident<$($Type:ty),+ $(,)?>) => {
+    ($vis:vis $Name:ident, $name:literal, $spec:ident<$($Type:ty),+ $(,)?>) => {
         $crate::program!(
-            @typed $Name, $name, $spec,
+            @typed $vis $Name, $name, $spec,
             <($($Type,)+) as $spec::ForTypeParameters>::Params,
             <($($Type,)+) as $spec::ForTypeParameters>::Messages,
             <($($Type,)+) as $spec::ForTypeParameters>::Node,
             |params| <<($($Type,)+) as $spec::ForTypeParameters>::Messages>::of(params), &[]
         );
     };
-    ($Name:ident, $name:literal, $spec:ident, $messages:expr) => {
-        $crate::program!($Name, $name, $spec, $messages, &[]);
+    ($vis:vis $Name:ident, $name:literal, $spec:ident, $messages:expr) => {
+        $crate::program!($vis $Name, $name, $spec, $messages, &[]);
     };
-    ($Name:ident, $name:literal, $spec:ident, $messages:expr, $constructors:expr) => {
+    ($vis:vis $Name:ident, $name:literal, $spec:ident, $messages:expr, $constructors:expr) => {
         $crate::program!(
-            @typed $Name, $name, $spec, $spec::Params, $spec::Messages, $spec::Node,
+            @typed $vis $Name, $name, $spec, $spec::Params, $spec::Messages, $spec::Node,
             $messages, $constructors
         );
     };
     (
-        @typed $Name:ident, $name:literal, $spec:ident, $Params:ty, $Messages:ty, $Node:ty,
-        $messages:expr, $constructors:expr
+        @typed $vis:vis $Name:ident, $name:literal, $spec:ident,
+        $Params:ty, $Messages:ty, $Node:ty, $messages:expr, $constructors:expr
     ) => {
         /// The specification with the parameters of a configuration.
-        struct $Name {
+        $vis struct $Name {
             params: $crate::runtime::Fixed<$Params>,
             messages: $Messages,
         }
@@ -103,9 +105,9 @@ macro_rules! program {
             type Process = $Node;
             type Schema = $Messages;
 
-            const NAME: &'static str = $name;
-            const PARAMETERS: &'static [&'static str] = <$Params>::NAMES;
-            const CONSTRUCTORS: &'static [&'static str] = {
+            const NAME: &'static ::core::primitive::str = $name;
+            const PARAMETERS: &'static [&'static ::core::primitive::str] = <$Params>::NAMES;
+            const CONSTRUCTORS: &'static [&'static ::core::primitive::str] = {
                 #[allow(unused_imports, reason = "the module's own constant has precedence")]
                 use $crate::program::WithoutConstructors as _;
                 match <$Params>::CONSTRUCTORS {
@@ -114,20 +116,23 @@ macro_rules! program {
                 }
             };
 
-            fn new(values: Vec<$crate::runtime::Value>) -> Result<Self, String> {
+            fn new(
+                values: ::std::vec::Vec<$crate::runtime::Value>,
+            ) -> ::core::result::Result<Self, ::std::string::String> {
                 let params = $crate::runtime::Fixed::new(<$Params>::from_values(&values)?);
-                let messages: fn(&_) -> Result<$Messages, String> = $messages;
-                Ok(Self { messages: messages(&params)?, params })
+                let messages: fn(&_) -> ::core::result::Result<$Messages, ::std::string::String> =
+                    $messages;
+                ::core::result::Result::Ok(Self { messages: messages(&params)?, params })
             }
 
             fn schema(&self) -> $Messages {
-                self.messages.clone()
+                ::core::clone::Clone::clone(&self.messages)
             }
 
             fn at(
                 &self,
                 loc: $crate::runtime::Loc,
-            ) -> Result<Option<$Node>, $crate::runtime::Fault> {
+            ) -> ::core::result::Result<::core::option::Option<$Node>, $crate::runtime::Fault> {
                 $spec::at(&self.params, loc)
             }
         }

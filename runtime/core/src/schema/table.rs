@@ -107,8 +107,10 @@ macro_rules! schema {
 
             /// The same for all parameters, because no header depends on them.
             #[allow(dead_code, reason = "only programs that read a configuration need it")]
-            $vis fn of<Params>(_: &$crate::Fixed<Params>) -> Result<Self, String> {
-                Ok(Self::new())
+            $vis fn of<Params>(
+                _: &$crate::Fixed<Params>,
+            ) -> ::core::result::Result<Self, ::std::string::String> {
+                ::core::result::Result::Ok(Self::new())
             }
         }
 
@@ -148,7 +150,9 @@ macro_rules! schema {
             ///
             /// # Errors
             /// If a header cannot be computed, or two messages have the same header.
-            $vis fn new($params: &$crate::Fixed<$Params>) -> Result<Self, String> {
+            $vis fn new(
+                $params: &$crate::Fixed<$Params>,
+            ) -> ::core::result::Result<Self, ::std::string::String> {
                 let messages = Self {
                     boot: $crate::Header::boot(),
                     $($field: $crate::schema!(
@@ -159,7 +163,7 @@ macro_rules! schema {
                 $crate::schema::distinct(&[
                     $(($crate::named!($field $($name)?), &messages.$field)),*
                 ])?;
-                Ok(messages)
+                ::core::result::Result::Ok(messages)
             }
 
             /// The same as `new`, with the name that all specifications have in common.
@@ -167,7 +171,9 @@ macro_rules! schema {
             /// # Errors
             /// As `new`.
             #[allow(dead_code, reason = "only programs that read a configuration need it")]
-            $vis fn of(params: &$crate::Fixed<$Params>) -> Result<Self, String> {
+            $vis fn of(
+                params: &$crate::Fixed<$Params>,
+            ) -> ::core::result::Result<Self, ::std::string::String> {
                 Self::new(params)
             }
         }
@@ -184,7 +190,10 @@ macro_rules! schema {
         $crate::Header::new([$($token),+])
     };
     (@header $name:tt { $tokens:expr }) => {
-        $crate::schema::header($crate::named! $name, $crate::fault::attempt(|| Ok($tokens)))?
+        $crate::schema::header(
+            $crate::named! $name,
+            $crate::fault::attempt(|| ::core::result::Result::Ok($tokens)),
+        )?
     };
     (
         $(#[$doc:meta])*
@@ -198,7 +207,7 @@ macro_rules! schema {
         $($number:literal $field:ident $ty:literal => $Variant:ident $(($($part:ident),+))?,)*
     ) => {
         $(#[$doc])*
-        #[derive(Clone, Debug)]
+        #[derive(::core::clone::Clone, ::core::fmt::Debug)]
         $vis struct $Messages $(<$($Param: $crate::Datum = $crate::Value),+>)? {
             boot: $crate::Header,
             $($field: $crate::Header,)*
@@ -212,11 +221,11 @@ macro_rules! schema {
                 $Msg::Boot
             }
 
-            fn headers(&self) -> Vec<&$crate::Header> {
-                vec![$(&self.$field),*]
+            fn headers(&self) -> ::std::vec::Vec<&$crate::Header> {
+                ::std::vec![$(&self.$field),*]
             }
 
-            fn bodies(&self) -> Vec<String> {
+            fn bodies(&self) -> ::std::vec::Vec<::std::string::String> {
                 let labels = $crate::schema!(@labels $($($Param)+)?);
                 $crate::schema::bodies(&[$($ty),*], labels.as_deref())
             }
@@ -225,16 +234,16 @@ macro_rules! schema {
                 $crate::rust_type::TypeNames::of(&$crate::schema!(@types $($($Param)+)?))
             }
 
-            $(fn codecs(&self) -> Vec<$crate::schema::Codec> {
-                vec![$($crate::schema::Codec::of::<$Open>($open)),+]
+            $(fn codecs(&self) -> ::std::vec::Vec<$crate::schema::Codec> {
+                ::std::vec![$($crate::schema::Codec::of::<$Open>($open)),+]
             })?
 
-            $(fn inputs(&self) -> Option<Vec<&$crate::Header>> {
-                Some(vec![$(&self.$input),*])
+            $(fn inputs(&self) -> ::core::option::Option<::std::vec::Vec<&$crate::Header>> {
+                ::core::option::Option::Some(::std::vec![$(&self.$input),*])
             })?
 
-            $(fn naturals(&self) -> Vec<(&$crate::Header, &str)> {
-                vec![$((&self.$natural, $declared)),+]
+            $(fn naturals(&self) -> ::std::vec::Vec<(&$crate::Header, &::core::primitive::str)> {
+                ::std::vec![$((&self.$natural, $declared)),+]
             })?
 
             fn header<'a>(&'a self, msg: &'a Self::Msg) -> &'a $crate::Header {
@@ -242,7 +251,7 @@ macro_rules! schema {
                     $Msg::Boot => &self.boot,
                     $($Msg::$Variant { .. } => &self.$field,)*
                     $($Msg::$Foreign(msg) => &msg.header,)?
-                    $($Msg::$Signed(msg) => self.header(msg),)?
+                    $($Msg::$Signed(msg) => $crate::Schema::header(self, msg),)?
                 }
             }
 
@@ -252,12 +261,12 @@ macro_rules! schema {
                     $($Msg::$Variant $(($($part),+))? => {
                         $crate::schema::body([$($($crate::Datum::to_value($part)),+)?])
                     })*
-                    $($Msg::$Foreign(msg) => msg.body.clone(),)?
-                    $($Msg::$Signed(msg) => self.body(msg),)?
+                    $($Msg::$Foreign(msg) => ::core::clone::Clone::clone(&msg.body),)?
+                    $($Msg::$Signed(msg) => $crate::Schema::body(self, msg),)?
                 }
             }
 
-            fn is_action(&self, msg: &Self::Msg) -> bool {
+            fn is_action(&self, msg: &Self::Msg) -> ::core::primitive::bool {
                 $($(if let $Msg::$Action { .. } = msg {
                     return true;
                 })+)?
@@ -265,15 +274,15 @@ macro_rules! schema {
                 false
             }
 
-            $(fn has_range(&self, msg: &Self::Msg) -> bool {
-                matches!(msg, $($Msg::$Ranged { .. })|+)
+            $(fn has_range(&self, msg: &Self::Msg) -> ::core::primitive::bool {
+                ::core::matches!(msg, $($Msg::$Ranged { .. })|+)
             })?
 
-            $(fn is_deadline(&self, msg: &Self::Msg) -> bool {
-                matches!(msg, $($Msg::$Deadline { .. })|+)
+            $(fn is_deadline(&self, msg: &Self::Msg) -> ::core::primitive::bool {
+                ::core::matches!(msg, $($Msg::$Deadline { .. })|+)
             })?
 
-            fn is_flat(&self, msg: &Self::Msg) -> bool {
+            fn is_flat(&self, msg: &Self::Msg) -> ::core::primitive::bool {
                 match msg {
                     $Msg::Boot => true,
                     $($Msg::$Variant $(($($part),+))? => {
@@ -284,7 +293,7 @@ macro_rules! schema {
                 }
             }
 
-            fn authentic(&self, msg: &Self::Msg) -> bool {
+            fn authentic(&self, msg: &Self::Msg) -> ::core::primitive::bool {
                 $(if let $Msg::$Signed(_) = msg {
                     return true;
                 })?
@@ -292,23 +301,22 @@ macro_rules! schema {
                 false
             }
 
-            fn authenticates(&self) -> bool {
-                let signed: &[&str] = &[$(stringify!($Signed))?];
+            fn authenticates(&self) -> ::core::primitive::bool {
+                let signed: &[&::core::primitive::str] = &[$(::core::stringify!($Signed))?];
                 !signed.is_empty()
             }
 
-            fn has_signed_values(&self) -> bool {
-                let types: &[&str] = &[$($ty),*];
-                types.iter().any(|ty| $crate::schema::mentions_signed(ty))
+            fn has_signed_values(&self) -> ::core::primitive::bool {
+                false $(|| $crate::schema::mentions_signed($ty))*
             }
 
-            fn mark(&self, msg: Self::Msg, authentic: bool) -> Self::Msg {
+            fn mark(&self, msg: Self::Msg, authentic: ::core::primitive::bool) -> Self::Msg {
                 $(let msg = match msg {
                     $Msg::$Signed(msg) => *msg,
                     msg => msg,
                 };
                 if authentic {
-                    return $Msg::$Signed(Box::new(msg));
+                    return $Msg::$Signed(::std::boxed::Box::new(msg));
                 })?
                 let _ = authentic;
                 msg
@@ -318,14 +326,15 @@ macro_rules! schema {
                 &self,
                 header: &$crate::Header,
                 body: &$crate::Value,
-            ) -> Result<Self::Msg, $crate::SchemaError> {
+            ) -> ::core::result::Result<Self::Msg, $crate::SchemaError> {
                 $(if *header == self.$field {
                     #[allow(unused_mut, reason = "a message may have no parts")]
                     let mut read = || {
-                        let names: &[&str] = &[$($(stringify!($part)),+)?];
+                        let names: &[&::core::primitive::str] =
+                            &[$($(::core::stringify!($part)),+)?];
                         let mut parts = $crate::schema::Parts::of(body, names.len())?;
                         let _ = &mut parts;
-                        Some($Msg::$Variant $(($({
+                        ::core::option::Option::Some($Msg::$Variant $(($({
                             let $part = parts.take()?;
                             $part
                         }),+))?)
@@ -333,7 +342,8 @@ macro_rules! schema {
                     return read().ok_or_else(|| $crate::schema::ill_typed(header, $ty));
                 })*
                 let _ = body;
-                Err($crate::SchemaError::UnknownHeader(header.clone()))
+                let header = ::core::clone::Clone::clone(header);
+                ::core::result::Result::Err($crate::SchemaError::UnknownHeader(header))
             }
 
             fn each_signed(&self, msg: &Self::Msg, visit: &mut $crate::canonical::Visit<'_>) {
@@ -343,12 +353,12 @@ macro_rules! schema {
                         $($($crate::Datum::each_signed($part, visit);)+)?
                     })*
                     $($Msg::$Foreign(msg) => $crate::Datum::each_signed(&msg.body, visit),)?
-                    $($Msg::$Signed(msg) => self.each_signed(msg, visit),)?
+                    $($Msg::$Signed(msg) => $crate::Schema::each_signed(self, msg, visit),)?
                 }
                 let _ = visit;
             }
 
-            fn encode(&self, msg: &Self::Msg, out: &mut Vec<u8>) {
+            fn encode(&self, msg: &Self::Msg, out: &mut ::std::vec::Vec<::core::primitive::u8>) {
                 match msg {
                     $Msg::Boot => {}
                     $($Msg::$Variant $(($($part),+))? => {
@@ -356,24 +366,26 @@ macro_rules! schema {
                         $($($crate::Datum::encode($part, out);)+)?
                     })*
                     $($Msg::$Foreign(msg) => $crate::Datum::encode(&msg.body, out),)?
-                    $($Msg::$Signed(msg) => self.encode(msg, out),)?
+                    $($Msg::$Signed(msg) => $crate::Schema::encode(self, msg, out),)?
                 }
             }
 
             fn decode(
                 &self,
                 input: &mut $crate::wire::Reader<'_>,
-            ) -> Result<Self::Msg, $crate::wire::WireError> {
+            ) -> ::core::result::Result<Self::Msg, $crate::wire::WireError> {
                 match input.take_variant()? {
-                    $($number => Ok($Msg::$Variant $(($({
+                    $($number => ::core::result::Result::Ok($Msg::$Variant $(($({
                         let $part = $crate::Datum::decode(input)?;
                         $part
                     }),+))?),)*
-                    other => Err($crate::wire::WireError::UnknownMessage(other)),
+                    other => {
+                        ::core::result::Result::Err($crate::wire::WireError::UnknownMessage(other))
+                    }
                 }
             }
 
-            fn fingerprint(&self) -> u128 {
+            fn fingerprint(&self) -> ::core::primitive::u128 {
                 let table = $crate::schema::fingerprint([$((&self.$field, $ty)),*]);
                 $crate::schema::typed(table, $crate::schema!(@labels $($($Param)+)?).as_deref())
             }

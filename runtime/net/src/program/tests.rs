@@ -1,5 +1,7 @@
 //! Command lines, and a complete program.
 
+mod hostile;
+
 use std::ffi::OsString;
 use std::path::PathBuf;
 
