@@ -48,11 +48,11 @@ impl<A, B> Function<A, B> {
     }
 }
 
-impl<T: Clone + Eq + Send + Sync + 'static> Function<T, Function<T, bool>> {
-    /// Whether two values are equal, by an equality decider of the specification.
-    pub fn equality() -> Self {
-        let decider = Self::new(|a: T| Ok(Function::new(move |b| Ok(a == b))));
-        Self { equality: Some(T::eq), ..decider }
+impl<T: Send + Sync + 'static> Function<T, Function<T, bool>> {
+    /// The decider that compares with a Rust function.
+    pub(crate) fn of_equality(is_equal: fn(&T, &T) -> bool) -> Self {
+        let decider = Self::new(move |a: T| Ok(Function::new(move |b| Ok(is_equal(&a, &b)))));
+        Self { equality: Some(is_equal), ..decider }
     }
 }
 

@@ -99,4 +99,4 @@ pub use value::map::{self, Map, Set};
 /// A project of `evc new` keeps its copy of the runtime. A newer evc reads the next line from that
 /// copy to learn which items it has, so keep the line in this file and in this form.
 #[doc(hidden)]
-pub const REVISION: u32 = 2;
+pub const REVISION: u32 = 3;

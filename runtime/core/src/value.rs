@@ -8,6 +8,7 @@ use crate::header::{Header, Tok};
 use crate::loc::Loc;
 use crate::signed::Signed;
 
+mod equality;
 pub mod map;
 pub(crate) mod record;
 #[cfg(test)]
@@ -20,7 +21,7 @@ use record::{Fields, Record};
 ///
 /// Products are flat: a value of `A * B * C` is one tuple of three components, however it was
 /// constructed. So the last component of a tuple is a tuple only if its type is opaque.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
     /// `()`
     Unit,
@@ -157,71 +158,4 @@ impl Value {
             | Self::Function(_) => {}
         }
     }
-
-    /// The equality `=` of evml: it ignores the order of bags, unlike `==`, which distinguishes
-    /// values that are printed differently. `None` if the result depends on functions, which evml
-    /// cannot compare.
-    pub fn equals(&self, other: &Self) -> Option<bool> {
-        match (self, other) {
-            (Self::Function(_), _) | (_, Self::Function(_)) => None,
-            (Self::Tuple(these), Self::Tuple(those)) | (Self::List(these), Self::List(those)) => {
-                all_equal(these, those)
-            }
-            (Self::Record(this), Self::Record(that)) if this.is_like(that) => {
-                all_equal(this.values(), that.values())
-            }
-            (Self::Bag(these), Self::Bag(those)) => same_elements(these, those),
-            (Self::Inl(this), Self::Inl(that)) | (Self::Inr(this), Self::Inr(that)) => {
-                this.equals(that)
-            }
-            (Self::Data(name, this), Self::Data(other, that)) if name == other => this.equals(that),
-            (Self::Signed(this), Self::Signed(that)) if this.signer() == that.signer() => {
-                this.content().equals(that.content())
-            }
-            (Self::Map(these), Self::Map(those)) => all_equal(&entries(these), &entries(those)),
-            (Self::Msg(this), Self::Msg(that)) => {
-                let alike = this.header == that.header && this.authentic == that.authentic;
-                if alike { this.body.equals(&that.body) } else { Some(false) }
-            }
-            _ => Some(self == other),
-        }
-    }
-}
-
-/// The keys of a map with their values.
-fn entries(map: &Map<Value, Value>) -> Vec<Value> {
-    map.iter().map(|(key, value)| Value::tuple([key.clone(), value.clone()])).collect()
-}
-
-fn all_equal(these: &[Value], those: &[Value]) -> Option<bool> {
-    if these.len() != those.len() {
-        return Some(false);
-    }
-    for (this, that) in these.iter().zip(those) {
-        if !this.equals(that)? {
-            return Some(false);
-        }
-    }
-    Some(true)
-}
-
-fn same_elements(these: &[Value], those: &[Value]) -> Option<bool> {
-    if these.len() != those.len() || all_equal(these, those)? {
-        return Some(these.len() == those.len());
-    }
-    let mut left: Vec<&Value> = those.iter().collect();
-    for this in these {
-        let mut found = None;
-        for (i, that) in left.iter().enumerate() {
-            if this.equals(that)? {
-                found = Some(i);
-                break;
-            }
-        }
-        match found {
-            Some(i) => left.swap_remove(i),
-            None => return Some(false),
-        };
-    }
-    Some(true)
 }

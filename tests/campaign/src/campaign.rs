@@ -20,7 +20,8 @@ pub enum Engines {
     /// threads a record.
     Interpreter,
     /// The interpreter and generated Rust, on large specifications. Each second threads a record,
-    /// and two of three have the names that generated Rust uses itself.
+    /// each tenth has a type parameter in its keys, and two of three have the names that generated
+    /// Rust uses itself.
     Rust(Libraries),
 }
 
@@ -105,6 +106,7 @@ impl Campaign {
         let draw = |seed: u64, rng: &mut Rng| match self.engines {
             Engines::Interpreter if seed % 5 == 4 => evc_random::near_copies(rng),
             Engines::Interpreter if seed.is_multiple_of(20) => evc_random::threading(rng),
+            Engines::Rust(_) if seed % 10 == 8 => evc_random::open_keys(rng),
             Engines::Rust(_) if seed % 2 == 1 => evc_random::threading(rng),
             Engines::Interpreter => evc_random::specification_of(Size::Small, rng),
             Engines::Rust(_) => evc_random::specification_of(Size::Large, rng),

@@ -16,6 +16,9 @@ use crate::module::{self, Module};
 /// The random specifications of a test run. The suite `random` says how to ask for others.
 const SEEDS: Range<u64> = 0..18;
 
+/// The further ones, which have a type parameter in their keys.
+const SEEDS_OF_KEYS: Range<u64> = 0..8;
+
 /// How many of them are also compiled without the optional passes. With other seeds, all are.
 const VARIED: usize = 8;
 
@@ -35,6 +38,7 @@ pub fn text() -> String {
     let asked = asked_seeds();
     let mut programs = random(asked.clone().unwrap_or(SEEDS));
     let varied = if asked.is_some() { programs.len() } else { VARIED };
+    programs.extend(asked.clone().unwrap_or(SEEDS_OF_KEYS).map(with_open_keys));
     if asked.is_none() {
         programs.extend(written());
     }
@@ -101,6 +105,11 @@ fn random(seeds: Range<u64>) -> Vec<Program> {
         Program { key: format!("seed {seed}"), texts: vec![("random.evml".to_owned(), text)] }
     };
     seeds.map(program).collect()
+}
+
+fn with_open_keys(seed: u64) -> Program {
+    let text = evc_random::open_keys(&mut Rng::new(seed));
+    Program { key: format!("keys {seed}"), texts: vec![("random.evml".to_owned(), text)] }
 }
 
 /// The specifications of the repository that are in no folder with configurations.

@@ -85,6 +85,9 @@ fn value(system: &System, ty: &Ty, rng: &mut Rng, depth: u32) -> Value {
         Ty::Function(_, to) => function([part(to, rng), part(to, rng), part(to, rng)]),
         Ty::Named(name) => {
             let def = system.types.iter().find(|def| def.name == *name).expect("it is declared");
+            if def.kind == TypeKind::Parameter && is_in_keys(system, ty) {
+                return bag_in_any_order(rng);
+            }
             // Of other types nothing is known.
             let TypeKind::Data(constructors) = &def.kind else { return part(&Ty::Int, rng) };
             // The first constructor of recursive types ends them.
@@ -93,6 +96,23 @@ fn value(system: &System, ty: &Ty, rng: &mut Rng, depth: u32) -> Value {
             Value::Data(Tok::new(name), value(system, ty, rng, depth.saturating_sub(1)).into())
         }
     }
+}
+
+/// Whether a type occurs in the keys of a map in some state.
+fn is_in_keys(system: &System, ty: &Ty) -> bool {
+    let mut has_such_keys = |part: &Ty| match part {
+        Ty::Map(key, _) => system.any_type(key, &mut |inner| inner == ty),
+        _ => false,
+    };
+    let mut vars = system.machines.iter().flat_map(|machine| &machine.vars);
+    vars.any(|var| system.any_type(&var.ty, &mut has_such_keys))
+}
+
+/// One of three bags, each of which has two orders.
+fn bag_in_any_order(rng: &mut Rng) -> Value {
+    let first = rng.below(3);
+    let second = (first + rng.within(1, 2)) % 3;
+    Value::bag([first, second].map(|number| Value::Int(number.cast_signed())))
 }
 
 fn one_of(words: [&'static str; 4], rng: &mut Rng) -> &'static str {

@@ -9,15 +9,15 @@ use evc_ir::{Direction, System};
 use crate::failure::{Outcome, environment};
 
 /// The module of a project, the root of its runtime, and the runtime's file about schemas.
-const MODULE: &str = "src/spec.rs";
-const RUNTIME: &str = "runtime/core/src/lib.rs";
+pub const MODULE: &str = "src/spec.rs";
+pub const RUNTIME: &str = "runtime/core/src/lib.rs";
 const SCHEMA: &str = "runtime/core/src/schema.rs";
 
 /// The text before the number of [`evc_runtime::REVISION`] in the root of a runtime.
 const BEFORE_REVISION: &str = "\npub const REVISION: u32 = ";
 
 // A new revision needs a case in `fit` for the runtimes before it.
-const _: () = assert!(evc_runtime::REVISION == 2);
+const _: () = assert!(evc_runtime::REVISION == 3);
 
 /// Fits a module to the runtime of the project to which the file `out` belongs, if any.
 ///
@@ -28,8 +28,11 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
     let runtime = project_file(out, RUNTIME)?.filter(|text| text.contains("evml"));
     let Some(runtime) = runtime else { return Ok(rust) };
     match revision(&runtime) {
-        None => fit_unnumbered(rust.without_shorthands(), system, &runtime, out),
-        Some(1) => Ok(rust.without_shorthands()),
+        None => {
+            fit_unnumbered(rust.without_key_order().without_shorthands(), system, &runtime, out)
+        }
+        Some(1) => Ok(rust.without_key_order().without_shorthands()),
+        Some(2) => Ok(rust.without_key_order()),
         Some(_) => Ok(rust),
     }
 }
@@ -85,7 +88,7 @@ fn fit_unnumbered<'a>(
 
 /// The text of a file in the project whose module is `out`; `None` if there is no such project or
 /// file.
-fn project_file(out: &Path, file: &str) -> Outcome<Option<String>> {
+pub fn project_file(out: &Path, file: &str) -> Outcome<Option<String>> {
     let Some(project) = out.ancestors().nth(2).filter(|_| out.ends_with(MODULE)) else {
         return Ok(None);
     };

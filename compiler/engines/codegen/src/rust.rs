@@ -6,6 +6,7 @@ mod changes;
 mod choices;
 mod comparisons;
 mod data;
+mod docs;
 mod event;
 mod exprs;
 mod facts;
@@ -57,6 +58,7 @@ use evc_ir::{System, Ty, validated};
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 
+use docs::{docs, documentation, printable};
 use facts::Facts;
 use names::Names;
 use saves::Saves;
@@ -78,6 +80,8 @@ struct Context<'a> {
     has_codecs: bool,
     /// Whether the runtime has the methods of options and sets, and dereferences signed values.
     has_shorthands: bool,
+    /// Whether the runtime compares the values of type parameters anywhere inside a key.
+    has_key_order: bool,
     /// Whether the optional passes have removed the code that lints would report.
     is_simplified: bool,
     used: Used,
@@ -140,7 +144,13 @@ impl<'a> Rust<'a> {
         } else {
             validated::normalised(usual.system.clone())
         };
-        let reach = if usual.has_shorthands { Reach::All } else { Reach::DataTypes };
+        let reach = if !usual.has_shorthands {
+            Reach::DataTypes
+        } else if !usual.has_key_order {
+            Reach::Entries
+        } else {
+            Reach::All
+        };
         let system = &validated::in_place(&system, reach);
         let Context { facts, names, saves, storage, used, .. } =
             Context::new(system, usual.sources, Some(usual));
@@ -172,6 +182,13 @@ impl<'a> Rust<'a> {
     #[must_use]
     pub fn without_shorthands(self) -> Self {
         Self { usual: Context { has_shorthands: false, ..self.usual }, ..self }
+    }
+
+    /// Leaves out the functions for keys with type parameters, which came with revision 3 of the
+    /// runtime.
+    #[must_use]
+    pub fn without_key_order(self) -> Self {
+        Self { usual: Context { has_key_order: false, ..self.usual }, ..self }
     }
 
     /// Leaves out the codecs of type parameters, which the schemas of older runtimes do not have.
@@ -248,6 +265,7 @@ impl<'a> Context<'a> {
             has_inputs: true,
             has_codecs: true,
             has_shorthands: true,
+            has_key_order: true,
             is_simplified: true,
             used: Used::default(),
         };
@@ -395,56 +413,4 @@ impl<'a> Context<'a> {
     fn cite(&self, span: Span) -> String {
         format!("`{}:{}`", printable(self.file(span)), self.sources.position(span).line)
     }
-}
-
-/// Documentation attributes, one for each line.
-fn docs<'t>(lines: impl IntoIterator<Item = &'t str>) -> TokenStream {
-    let lines: Vec<String> = lines
-        .into_iter()
-        .map(|line| if line.is_empty() { String::new() } else { format!(" {line}") })
-        .collect();
-    quote! { #(#[doc = #lines])* }
-}
-
-/// The documentation of a declaration with its source location. `otherwise` is used if the
-/// specification has none.
-fn documentation(doc: Option<&str>, otherwise: &str, cite: &str) -> TokenStream {
-    let text = doc.map_or(otherwise, str::trim);
-    let mut lines: Vec<String> = text.lines().map(|line| printable(line.trim())).collect();
-    let has_list = lines.iter().any(|line| is_list_item(line));
-    match lines.last_mut() {
-        Some(last) if !has_list && is_prose(last) => {
-            // The limit leaves room for the parentheses and the indentation.
-            if last.len() + cite.len() < 90 {
-                *last = format!("{last} ({cite})");
-            } else {
-                lines.push(format!("({cite})"));
-            }
-        }
-        _ => lines.extend([String::new(), format!("From {cite}.")]),
-    }
-    docs(lines.iter().map(String::as_str))
-}
-
-/// Text without characters that a Rust comment may not contain or that would distort it: control
-/// characters and those that change the direction of writing.
-fn printable(text: &str) -> String {
-    let blank = |c: char| if matches!(c, '\t' | '\r') { ' ' } else { c };
-    let hidden = |c: &char| {
-        let directs = matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}')
-            || matches!(c, '\u{2066}'..='\u{2069}');
-        c.is_control() || directs
-    };
-    text.chars().map(blank).filter(|c| !hidden(c)).collect()
-}
-
-/// Whether text can be appended to a line: it is not a heading, a table row or a code fence.
-fn is_prose(line: &str) -> bool {
-    !line.is_empty() && !line.starts_with(['#', '|', '`', '=', '~'])
-}
-
-/// Whether Markdown may read a line as a list item or quotation, and the next line as its badly
-/// indented continuation.
-fn is_list_item(line: &str) -> bool {
-    line.starts_with(['-', '*', '+', '>']) || line.starts_with(|c: char| c.is_ascii_digit())
 }

@@ -108,6 +108,14 @@ impl System {
         }
     }
 
+    /// Whether a type contains a type parameter, outside messages.
+    pub fn has_type_parameter(&self, ty: &Ty) -> bool {
+        let is_parameter = |name: &SmolStr| {
+            self.types.iter().any(|def| def.name == *name && def.kind == TypeKind::Parameter)
+        };
+        self.any_type(ty, &mut |part| matches!(part, Ty::Named(name) if is_parameter(name)))
+    }
+
     /// Whether a condition holds for a type or for any type in it, including declared ones.
     pub fn any_type(&self, ty: &Ty, holds: &mut dyn FnMut(&Ty) -> bool) -> bool {
         let mut seen = BTreeSet::new();
@@ -583,6 +591,8 @@ pub enum Edit {
     Insert,
     /// Removes a key of a map.
     Remove,
+    /// Replaces a key of a map by an equal one, whose bags may have another order.
+    ReplaceKey,
     /// Puts an element before a list.
     Prepend,
     /// Puts the elements of a list behind a list.

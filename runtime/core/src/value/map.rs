@@ -17,11 +17,11 @@ use std::hash::{Hash, Hasher};
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
 
+use super::equality::may_hold_values;
 use crate::sum::Sum;
 
 mod equality;
 mod iter;
-mod key;
 mod node;
 mod roster;
 #[cfg(test)]
@@ -29,6 +29,8 @@ mod tests;
 mod tree;
 mod window;
 
+#[doc(hidden)]
+pub use super::equality::Key;
 pub use iter::{IntoIter, Iter, Keys, Values};
 use node::unshared;
 use roster::Roster;
@@ -43,8 +45,8 @@ const WINDOW_FROM: usize = 32;
 const SKIPS_FROM: usize = 64;
 
 /// A finite map, ordered by key. Cloning takes constant time, and changing an entry at most
-/// logarithmic time. Keys of type [`Value`](crate::Value) are equal if only the order of their bags
-/// differs.
+/// logarithmic time. Keys are equal if they differ only in the order of bags, also in a
+/// [`Value`](crate::Value) anywhere inside them.
 pub struct Map<K, V> {
     len: usize,
     root: Root<K, V>,
@@ -395,6 +397,37 @@ impl<K: Clone, V: Clone> IntoIterator for Map<K, V> {
 /// The value of a key, as a left value.
 pub fn find<K: Ord + 'static, V: Clone>(key: &K, map: &Map<K, V>) -> Sum<V, ()> {
     map.get(key).map_or(Sum::Inr(()), |value| Sum::Inl(value.clone()))
+}
+
+/// The key of a map that equals `key`, if it has a bag in another order.
+#[inline(always)]
+fn reordered_key<'m, K: Ord + 'static, V>(map: &'m Map<K, V>, key: &K) -> Option<&'m K> {
+    match &map.root {
+        Root::Tree(tree) if may_hold_values::<K>() => tree.get_key(key).filter(|own| *own != key),
+        Root::Tree(_) | Root::Window(_) | Root::Roster(_) => None,
+    }
+}
+
+/// A copy of a key with its bags in the order in which a map has them. An undo log needs it,
+/// because an insertion replaces the key.
+#[doc(hidden)]
+#[inline(always)]
+pub fn own_key<K: Ord + Clone + 'static, V>(map: &Map<K, V>, key: &K) -> K {
+    reordered_key(map, key).unwrap_or(key).clone()
+}
+
+/// Replaces the key of an entry by an equal one, as an insertion does. Returns the old entry if its
+/// key had a bag in another order.
+#[doc(hidden)]
+#[inline(always)]
+pub fn replace_key<K: Ord + Clone + 'static, V: Clone>(
+    map: &mut Map<K, V>,
+    key: &K,
+) -> Option<(K, V)> {
+    let old_key = reordered_key(map, key)?.clone();
+    let value = map.remove(key).expect("the map has the key");
+    map.insert(key.clone(), value.clone());
+    Some((old_key, value))
 }
 
 /// The map with the value of a key set.

@@ -18,7 +18,7 @@ use evc_runtime::{Fault, Header, Loc, Process, Schema, Send, Value};
 use crate::confirm::lockstep::{Definition, Difference, Lockstep, Miscompilation};
 use crate::confirm::sent::content;
 use crate::error::{Outcome, input};
-use values::Values;
+use values::{Given, Values};
 
 /// The maximum number of runs.
 const RUNS_MAX: u64 = 64;
@@ -65,7 +65,8 @@ pub fn confirm_built<P: Process, S: Schema<Msg = P::Msg>>(
     let clients = deployment.clients(schema)?;
     let requests: Vec<_> = clients.into_iter().flat_map(|client| client.requests).collect();
     let locs: Vec<Loc> = deployment.config.places.iter().map(|place| place.loc).collect();
-    let values = Values { types: &system.types, locs: &locs };
+    let given = Given::new(&deployment.configuration);
+    let values = Values { types: &system.types, given: &given, locs: &locs };
     let headers = deployment.headers();
     let outside = Outside { schema, system, headers: &headers, values, requests: &requests };
     let boots = deployment.config.internal().filter(|_| deployment.config.boot);

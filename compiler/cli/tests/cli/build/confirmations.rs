@@ -94,3 +94,32 @@ fn a_wrong_program_is_refused_with_its_run() {
     .assert_eq(&refused.err);
     fs::remove_dir_all(home).expect("it is there");
 }
+
+const TALLY: &str = r"specification sum
+parameter Cmd, same : Type * Cmd Deq
+parameter client : Loc
+data Order = Halt | Batch of Int Bag
+input vote : Cmd
+output count : Int
+process Tally = \slf. {->}
+  on vote slf cmd votes =
+    let n = map-get 0 (7, cmd) votes + 1 in (map-put (7, cmd) n votes, {count'send client n}) ;;
+main Tally
+";
+
+#[test]
+#[ignore = "slow"]
+fn values_of_a_type_parameter_are_drawn_from_its_configured_type() {
+    let home = &folder("drawn parameters");
+    file(home, "sum.evml", &TALLY.replace("votes + 1", "votes * 0 + 1"));
+    assert_eq!(build(home, &["--variant", "interpreted"]).status, Some(0));
+    file(home, "sum.evml", TALLY);
+    for (ty, drawn) in [("Int Bag", "receives vote {"), ("Order List", "Batch {")] {
+        file(home, "sum.toml", &format!("{CLUSTER}Cmd = \"{ty}\"\nsame = \"(op =)\"\n"));
+        let refused = build(home, &["--confirm", PROGRAM]);
+        assert_eq!(refused.status, Some(3), "{}", refused.err);
+        assert!(refused.err.contains(drawn), "{}", refused.err);
+        assert!(refused.err.contains("the definition sends `count 2 to c`"), "{}", refused.err);
+    }
+    fs::remove_dir_all(home).expect("it is there");
+}

@@ -365,3 +365,45 @@ fn files_of_others_are_left_alone() {
         fs::write(folder.join("Cargo.toml"), "[package]\n").expect("a new folder");
     }
 }
+
+/// A comment in which Markdown finds a block of code, in each way that it has.
+const COMMENTS: [&str; 12] = [
+    "```\nevc send add 5\n```",
+    "Adds, as in\n    ~~~ rust\n    evc send add 5\n    ~~~\nand in\n```no_run\nadd 6\n```",
+    "````\n```\nevc send add 5\n```\n````\nand\n~~~\n```\n~~~",
+    "```\nevc send add 5",
+    "```\nevc send add 5\n``` and more\n```\nadd 6",
+    "```a``` is inline.\n```\nevc send add 5\n```",
+    "> ```\n> evc send add 5\n> ```",
+    "- ~~~\n  evc send add 5\n  ~~~",
+    "1.      evc send add 5\n\n>\t    add 6",
+    "<div>\n```\n\nevc send add 5\n```\nadd 6",
+    "[^note]: ```\nevc send add 5",
+    "Adds.\n\n        evc send add 5\n\n\u{1}        add 6",
+];
+
+#[test]
+fn comments_of_a_specification_become_no_doctests() {
+    let folder = folder("doctests");
+    let mut text = String::new();
+    for (number, comment) in COMMENTS.iter().enumerate() {
+        text += &format!("(** {comment}\n*)\ninput add{number} : Int\n");
+    }
+    text += "output sum : Int\nmain (\\slf. \\n. {sum'send slf n}) o add0'base\n";
+    fs::write(folder.join("fence.evml"), text).expect("a new folder");
+    let built = run_in(&folder, &["build", "fence.evml", "--emit", "rust"]);
+    assert_eq!(built.status, Some(0), "{}", built.err);
+    assert!(
+        built.out.contains("/// ```text\n    /// evc send add 5\n    /// ```\n"),
+        "{}",
+        built.out
+    );
+    // Without the runtime, rustdoc can only read the type of the messages.
+    let (_, messages) = built.out.split_once("pub enum Msg {").expect("each module has it");
+    let (variants, _) = messages.split_once("\n}\n").expect("it ends");
+    fs::write(folder.join("fence.rs"), format!("pub enum Msg {{{variants}}}")).expect("it is ours");
+    let mut rustdoc = Command::new(std::env::var_os("RUSTDOC").unwrap_or("rustdoc".into()));
+    rustdoc.args(["--test", "fence.rs", "--test-args", "--list"]).current_dir(&folder);
+    let listed = end_of(&mut rustdoc, b"");
+    assert_eq!(listed.out.trim(), "0 tests, 0 benchmarks", "{}", listed.err);
+}

@@ -123,6 +123,11 @@ impl Scope<'_> {
                 let key = self.looked_at(key);
                 quote!(#place.remove(#key))
             }
+            (Edit::ReplaceKey, [key]) => {
+                let map = changed.borrowed();
+                let key = self.looked_at(key);
+                quote!(map::replace_key(#map, #key))
+            }
             (Edit::Prepend, [first]) => {
                 let first = self.fitted(first);
                 quote!(#place.insert(0, #first))

@@ -159,8 +159,9 @@ impl MachineContext<'_> {
         let part = pats.iter().position(|pat| *pat == Pat::Local(local))?;
         // A unit has no name. An equal key with bags in another order would replace the old key.
         let key = &action[local].ty;
-        let mut is_loose = |ty: &Ty| matches!(ty, Ty::Bag(_));
-        if *key == Ty::Unit || self.context.system.any_type(key, &mut is_loose) {
+        let system = self.context.system;
+        let has_bag = system.any_type(key, &mut |ty| matches!(ty, Ty::Bag(_)));
+        if *key == Ty::Unit || has_bag || system.has_type_parameter(key) {
             return None;
         }
         let Trigger::Receive(message) = action.trigger else { return None };

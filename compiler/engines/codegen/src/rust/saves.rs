@@ -94,6 +94,7 @@ impl Saves {
             Edit::Assign => ("old", "set"),
             Edit::Insert => ("old_in", "insert_in"),
             Edit::Remove => ("old_in", "remove_from"),
+            Edit::ReplaceKey => ("old_in", "replace_key_in"),
             Edit::Prepend => ("old_range_of", "prepend_to"),
             Edit::Append => ("old_range_of", "append_to"),
         };
@@ -108,7 +109,7 @@ impl Change {
     pub fn new(home: Place, edit: Edit) -> Self {
         let old = match edit {
             Edit::Assign => Old::Value,
-            Edit::Insert | Edit::Remove => Old::Entries,
+            Edit::Insert | Edit::Remove | Edit::ReplaceKey => Old::Entries,
             Edit::Prepend | Edit::Append => Old::Range,
         };
         Self { home, old }

@@ -194,7 +194,9 @@ impl<'a> MachineContext<'a> {
         }
         let entries = &self.context.names.old_entries;
         let key_type = tuple(saved.maps().map(|map| self.context.ty(self.type_of_keys(&map))));
-        let keys = tuple(keys);
+        let key_type =
+            if self.has_open_keys(&saved) { quote!(map::Key<#key_type>) } else { key_type };
+        let keys = self.logged_key(&saved, tuple(keys));
         Field {
             ty: quote!(#entries<#key_type, #old>),
             empty: quote!(#entries::new()),
@@ -211,7 +213,31 @@ impl<'a> MachineContext<'a> {
         let [first, second] = [0, 1].map(|at| ty.parts().get(at).map(|it| self.context.ty(it)));
         let ty = self.context.ty(ty);
         let key = keys(&saved).pop();
+        let is_open = self.has_open_keys(&saved);
         let (operands, write) = match edit {
+            // A fault has to bring back the key that the map had.
+            Edit::Insert if is_open => (
+                quote!(#key: #first, new: #second),
+                quote! {
+                    let own_key = map::own_key(place, &#key);
+                    let old = place.insert(#key, new);
+                    let #key = own_key;
+                },
+            ),
+            Edit::Remove if is_open => (
+                quote!(#key: #first),
+                quote! {
+                    let #key = map::own_key(place, &#key);
+                    let Some(old) = place.remove(&#key) else { return };
+                },
+            ),
+            Edit::ReplaceKey => (
+                quote!(#key: #first),
+                quote! {
+                    let Some((#key, old)) = map::replace_key(place, &#key) else { return };
+                    let old = Some(old);
+                },
+            ),
             Edit::Assign => (quote!(new: #ty), quote!(let old = std::mem::replace(place, new);)),
             Edit::Insert => {
                 let clone = self.clone_of_keys(&change.home);
@@ -231,7 +257,7 @@ impl<'a> MachineContext<'a> {
                 quote!(let old = (0, place.len()); place.extend(new);),
             ),
         };
-        let all = tuple(keys(&saved));
+        let all = self.logged_key(&saved, tuple(keys(&saved)));
         let save = match (edit, key) {
             (Edit::Remove, _) => quote!(self.#field.save_removed(#all, old)),
             (_, Some(_)) => quote!(self.#field.get_or_insert(#all, old)),
@@ -255,14 +281,28 @@ impl<'a> MachineContext<'a> {
         let wholes = self.context.saves.logged.iter().filter(|(whole, _)| whole.covers(change));
         let lacks = wholes.map(|(whole, Slot { field, .. })| match &keys(&whole.saved())[..] {
             [] => quote!(self.#field.is_none()),
-            [key] => quote!(!self.#field.contains(&#key)),
+            [key] if !self.has_open_keys(&whole.saved()) => quote!(!self.#field.contains(&#key)),
             keys => {
                 let clones = Vec::from_iter(whole.saved().maps().map(|it| self.clone_of_keys(&it)));
-                quote!(!self.#field.contains(&(#(#keys #clones),*)))
+                let keys = keys.iter().zip(clones).map(|(key, clone)| quote!(#key #clone));
+                let key = self.logged_key(&whole.saved(), tuple(keys));
+                quote!(!self.#field.contains(&#key))
             }
         });
         let lacks: Vec<_> = lacks.collect();
         if lacks.is_empty() { save } else { quote!(if #(#lacks)&&* { #save }) }
+    }
+
+    /// Whether a key on the way to a place has a type parameter. The Rust type of such a key may
+    /// distinguish values that a map takes for equal.
+    fn has_open_keys(self, place: &Place) -> bool {
+        let is_open = |map: Place| self.context.system.has_type_parameter(self.type_of_keys(&map));
+        self.context.has_key_order && place.maps().any(is_open)
+    }
+
+    /// The key under which the log has the old value of a place, given the tuple of its keys.
+    fn logged_key(self, place: &Place, keys: TokenStream) -> TokenStream {
+        if self.has_open_keys(place) { quote!(map::Key(#keys)) } else { keys }
     }
 
     fn type_of(self, home: &Place) -> &'a Ty {

@@ -19,7 +19,9 @@ use crate::visit;
 pub enum Reach {
     /// Only the payloads of data types, which need nothing of the runtime.
     DataTypes,
-    /// Also those of disjoint unions, and the entries of maps.
+    /// Also those of disjoint unions, and the entries of maps. An entry keeps its old key.
+    Entries,
+    /// Also the keys of these entries.
     All,
 }
 

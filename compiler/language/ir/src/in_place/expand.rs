@@ -11,7 +11,7 @@ use super::body::{
     fresh, place, write,
 };
 use super::origins::threaded;
-use super::partial::write_containers;
+use super::partial::{replace_keys, write_containers};
 use crate::expr::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Unary};
 use crate::lookup::{Lookup, instantiate};
 use crate::place::{Place, Root, keys};
@@ -53,6 +53,7 @@ impl Body<'_, '_> {
         self.narrow(&mut block);
         self.remove_snapshots(&mut block);
         write_containers(self.program.system, &mut block);
+        replace_keys(self.program, &mut block);
         self.move_last(&mut block);
         block
     }

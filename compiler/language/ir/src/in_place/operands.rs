@@ -39,10 +39,11 @@ fn separate_in(system: &System, block: &mut Vec<Stmt>, locals: &mut Vec<Local>) 
                 let is_borrowed = match edit {
                     Edit::Assign => false,
                     Edit::Insert | Edit::Prepend => is_early,
-                    Edit::Remove | Edit::Append => true,
+                    Edit::Remove | Edit::ReplaceKey | Edit::Append => true,
                 };
                 for (index, operand) in operands.iter_mut().enumerate() {
-                    let is_key = index == 0 && matches!(edit, Edit::Insert | Edit::Remove);
+                    let is_key = index == 0
+                        && matches!(edit, Edit::Insert | Edit::Remove | Edit::ReplaceKey);
                     if is_borrowed && clashes(operand) {
                         bind(if is_key { "key" } else { ANONYMOUS }, operand);
                     }

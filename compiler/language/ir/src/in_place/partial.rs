@@ -10,7 +10,7 @@ use super::body::{Program, Reach, as_assignment, assignment, write};
 use crate::expr::{Expr, ExprKind, Pat};
 use crate::lookup::{Lookup, payloads};
 use crate::place::{Place, Projection, Selector};
-use crate::system::{Edit, LocalId, Stmt, StmtKind, System};
+use crate::system::{Edit, InPlace, LocalId, Stmt, StmtKind, System};
 use crate::ty::Ty;
 use crate::{locals, visit};
 
@@ -20,7 +20,7 @@ impl Program<'_> {
         let is_possible = match whole {
             // A recursive function would need a procedure for each depth.
             Ty::Named(_) => !self.system.any_type(part, &mut |inner| inner == whole),
-            _ => self.reach == Reach::All,
+            _ => self.reach != Reach::DataTypes,
         };
         is_possible && !part.is_plain()
     }
@@ -58,6 +58,28 @@ pub(super) fn views(program: &Program<'_>, block: &[Stmt]) -> BTreeMap<LocalId, 
     });
     views.retain(|_, view| !view.place.ty.is_plain());
     views
+}
+
+/// Makes each narrowing to an entry replace its key, as the insertion does for which it stands.
+/// That only matters for a key with a type parameter, which may hold a bag.
+pub(super) fn replace_keys(program: &Program<'_>, block: &mut Vec<Stmt>) {
+    if program.reach != Reach::All {
+        return;
+    }
+    for mut stmt in std::mem::take(block) {
+        for inner in visit::blocks_mut(&mut stmt) {
+            replace_keys(program, inner);
+        }
+        let replacement = key_replacement(program.system, &stmt);
+        block.push(stmt);
+        block.extend(replacement);
+    }
+}
+
+fn key_replacement(system: &System, stmt: &Stmt) -> Option<Stmt> {
+    let StmtKind::InPlace(InPlace::Narrow(place)) = &stmt.kind else { return None };
+    let Projection { whole, key: Some(key), .. } = Projection::of(place)? else { return None };
+    system.has_type_parameter(&key.ty).then(|| write(whole, Edit::ReplaceKey, vec![key.clone()]))
 }
 
 /// Replaces each such assignment by the write for which it stands.

@@ -92,7 +92,8 @@ impl<'a> Checker<'a> {
                 match (edit, ty) {
                     (Edit::Assign, _) | (Edit::Append, Ty::List(_)) => vec![ty, ty],
                     (Edit::Insert, Ty::Map(key, value)) => vec![key, value, ty],
-                    (Edit::Remove, Ty::Map(part, _)) | (Edit::Prepend, Ty::List(part)) => {
+                    (Edit::Remove | Edit::ReplaceKey, Ty::Map(part, _))
+                    | (Edit::Prepend, Ty::List(part)) => {
                         vec![part, ty]
                     }
                     _ => return Err(format!("{edit:?} cannot change a value of {ty}")),

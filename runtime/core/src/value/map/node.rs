@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-use super::key::order;
+use crate::value::equality::order;
 
 /// How many entries a leaf has at most, and how many children a branch. A change of a shared map
 /// copies one node of each level, so larger nodes would cost more in copying than they save in
@@ -70,12 +70,6 @@ fn search<K: Ord + 'static, V>(entries: &[(K, V)], key: &K) -> Result<usize, usi
         Ordering::Equal => Ok(others.len()),
         Ordering::Greater => others.binary_search_by(|(other, _)| order(other, key)),
     }
-}
-
-/// The value of a key in a leaf.
-fn value<'e, K: Ord + 'static, V>(entries: &'e [(K, V)], key: &K) -> Option<&'e V> {
-    let place = search(entries, key).ok()?;
-    entries.get(place).map(|(_, value)| value)
 }
 
 /// Sets the value of a key in a leaf; returns the old value and the node that was split off.
@@ -163,10 +157,16 @@ impl<K: Ord + 'static, V> Node<K, V> {
     /// The value of a key.
     #[inline(never)]
     pub fn get(&self, key: &K) -> Option<&V> {
+        self.entry(key).map(|(_, value)| value)
+    }
+
+    /// The entry of a key.
+    #[inline(always)]
+    pub fn entry(&self, key: &K) -> Option<&(K, V)> {
         let mut node = self;
         loop {
             match node {
-                Self::Leaf(entries) => return value(entries, key),
+                Self::Leaf(entries) => return entries.get(search(entries, key).ok()?),
                 Self::Branch(children) => node = &children.get(child_of(children, key))?.1,
             }
         }

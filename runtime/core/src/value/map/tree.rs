@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use super::key::{is_same, order};
 use super::node::{self, FULL, Node, Split, unshared};
+use crate::value::equality::{is_same, order};
 
 /// The root of a tree, if it ever had entries. A leaf at the root may be empty.
 #[derive(Debug)]
@@ -54,6 +54,11 @@ impl<K: Ord + 'static, V> Tree<K, V> {
             }
             root => root.get(key),
         }
+    }
+
+    /// The key of the tree that equals a key.
+    pub fn get_key(&self, key: &K) -> Option<&K> {
+        self.0.as_deref()?.entry(key).map(|(own, _)| own)
     }
 }
 

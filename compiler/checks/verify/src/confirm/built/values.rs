@@ -1,9 +1,14 @@
 //! Random values for the bodies of messages.
 
+use std::collections::BTreeMap;
+
+use evc_hir::TypeDefKind;
 use evc_ir::{Ty, TypeDef, TypeKind};
+use evc_lower::closed_type;
 use evc_runtime::record::Fields;
 use evc_runtime::rng::Rng;
 use evc_runtime::{Loc, Tok, Value};
+use evc_spec::Configuration;
 
 /// The number of different integers, strings and tokens. With few values, equal ones occur often.
 /// None is negative, because the IR represents a `Nat` as an integer.
@@ -15,15 +20,45 @@ const ELEMENTS_MAX: u64 = 3;
 /// The greatest depth of a value. Data types may be recursive.
 const DEPTH_MAX: u32 = 6;
 
+/// The types that a configuration gives to type parameters.
+pub(super) struct Given {
+    parameters: BTreeMap<String, Ty>,
+    /// The data types that they can name. A system declares only those that it uses itself.
+    data: Vec<TypeDef>,
+}
+
+impl Given {
+    pub(super) fn new(configuration: &Configuration) -> Self {
+        let hir = &configuration.hir;
+        let mut parameters = BTreeMap::new();
+        for (id, ty) in &configuration.types {
+            parameters.insert(hir[*id].name.to_string(), closed_type(hir, *ty));
+        }
+        let mut data = Vec::new();
+        for def in &hir.type_defs {
+            if let TypeDefKind::Data(constructors) = &def.kind {
+                let closed =
+                    constructors.iter().map(|it| (it.name.clone(), closed_type(hir, it.ty)));
+                data.push(TypeDef {
+                    name: def.name.clone(),
+                    kind: TypeKind::Data(closed.collect()),
+                });
+            }
+        }
+        Self { parameters, data }
+    }
+}
+
 /// The values that a specification can receive in a configuration.
 #[derive(Clone, Copy)]
 pub(super) struct Values<'a> {
     pub(super) types: &'a [TypeDef],
+    pub(super) given: &'a Given,
     pub(super) locs: &'a [Loc],
 }
 
 impl Values<'_> {
-    /// A value of a type; `None` if it would need a part that only a node or a configuration has.
+    /// A value of a type; `None` if it would need a part that only a node can make.
     pub(super) fn draw(self, ty: &Ty, rng: &mut Rng) -> Option<Value> {
         self.within(ty, DEPTH_MAX, rng)
     }
@@ -54,13 +89,17 @@ impl Values<'_> {
             Ty::Sum(left, _) if rng.below(2) == 0 => Value::Inl(inner(left, rng)?.into()),
             Ty::Sum(_, right) => Value::Inr(inner(right, rng)?.into()),
             Ty::Named(name) => {
-                let declared = self.types.iter().find(|declared| declared.name == *name);
-                match &declared.expect("verified IR declares its types").kind {
+                // A configuration may also name types that have no values here, such as `Digest`.
+                match &self.types.iter().find(|declared| declared.name == *name)?.kind {
                     TypeKind::Data(constructors) => {
                         let (name, argument) = pick(constructors, rng)?;
                         Value::Data(Tok::new(name), inner(argument, rng)?.into())
                     }
-                    TypeKind::Abstract(_) | TypeKind::Parameter => return None,
+                    TypeKind::Parameter => {
+                        let given = self.given.parameters.get(name.as_str())?;
+                        Self { types: &self.given.data, ..self }.draw(given, rng)?
+                    }
+                    TypeKind::Abstract(_) => return None,
                 }
             }
             Ty::Msg | Ty::Digest | Ty::Signed(_) | Ty::Function(..) => return None,

@@ -107,6 +107,8 @@ impl Evaluator<'_> {
     fn edit(&mut self, edit: Edit, mut operands: Vec<Term>, old: Term, ty: &Ty) -> Term {
         let op = match edit {
             Edit::Assign => return operands.swap_remove(0),
+            // The narrowing before it has the term for the insertion.
+            Edit::ReplaceKey => return old,
             Edit::Insert => Op::Primitive(Primitive::MapPut),
             Edit::Remove => Op::Primitive(Primitive::MapRemove),
             Edit::Prepend => Op::Binary(Binary::Cons),
