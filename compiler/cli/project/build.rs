@@ -10,6 +10,7 @@ const MODULE: &str = "src/spec.rs";
 fn main() {
     let order = ["build", SPECIFICATION, "--emit", "rust", "--out", MODULE];
     let before = std::fs::read_to_string(MODULE).unwrap_or_default();
+    // evc tells cargo to run this script again after an upgrade of evc.
     let evc = Command::new("evc").args(order).status();
 
     // The module lists each file that it was generated from, with a digest.
@@ -34,6 +35,7 @@ fn main() {
         // evc has reported what is wrong.
         Ok(_) => exit(1),
         Err(error) => {
+            println!("cargo::rerun-if-env-changed=PATH");
             let changed = texts.iter().find(|(old, path)| digest(path) != *old);
             let changed = changed.map(|(_, path)| *path);
             if let Some(path) = changed.or(texts.is_empty().then_some(SPECIFICATION)) {

@@ -7,6 +7,7 @@ mod lock;
 mod origin;
 mod project;
 mod runtime;
+mod watch;
 
 use std::path::Path;
 
@@ -16,6 +17,7 @@ pub use lock::lock;
 pub use origin::module;
 pub use project::fit;
 pub use runtime::runtime;
+pub use watch::cargo_instructions;
 
 /// Names that cargo reserves for folders beside its programs.
 const KEPT_NAMES: &[&str] = &["build", "deps", "examples", "incremental"];

@@ -146,7 +146,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         Emit::Rust => {
             let rust = of_variant(rust(&system, &analysis)?);
             let rust = match &arguments.out {
-                Some(out) => package::fit(rust, &system, out)?,
+                Some(out) => {
+                    print(&package::cargo_instructions(out)?)?;
+                    package::fit(rust, &system, out)?
+                }
                 None => rust,
             };
             deliver(&package::module(&rust, &analysis), arguments.out.as_deref())

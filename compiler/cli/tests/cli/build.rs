@@ -2,3 +2,4 @@
 
 mod confirmations;
 mod projects;
+mod upgrades;
