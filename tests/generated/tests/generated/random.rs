@@ -36,7 +36,7 @@ use evc_runtime::{Fault, FaultKind, Header, Loc, Process, Schema, Site, Value};
 /// How many runs each specification makes.
 const RUNS: u64 = 8;
 
-/// Of how many specifications it is asked whether enough happens in their runs.
+/// If `EVC_RANDOM_SEEDS` chooses fewer specifications than this, little may happen in their runs.
 const SAMPLE_MIN: usize = 50;
 
 /// How many messages come from outside, at most.
@@ -367,7 +367,8 @@ fn generated_rust_does_what_the_definition_says() {
     }
     println!("{} specifications, refused: {refused:?}, {tally:?}", programs.len());
     let count = programs.len();
-    if count < SAMPLE_MIN {
+    let are_seeds_chosen = option_env!("EVC_RANDOM_SEEDS").is_some();
+    if are_seeds_chosen && count + refused.len() < SAMPLE_MIN {
         return;
     }
     assert!(refused.len() * 10 < count, "only {count} become Rust, and not {refused:?}");
