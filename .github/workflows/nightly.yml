@@ -18,9 +18,11 @@ jobs:
           - run long
           - campaign interpreter rust
           - campaign kv raft kills
+          - campaign log restarts
           - campaign verdicts runs deadlines claims logs
           - campaign proofs
           - campaign examples
+          - simulate --mistakes
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:

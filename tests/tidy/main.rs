@@ -5,6 +5,7 @@ mod editors;
 mod features;
 mod figures;
 mod layers;
+mod nightly;
 mod prose;
 mod repository;
 mod rust;
