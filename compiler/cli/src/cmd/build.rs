@@ -29,7 +29,7 @@ use confirmation::Confirmation;
 /// The product of a build.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Emit {
-    /// A self-contained cargo package.
+    /// A cargo package with a copy of evc's runtime.
     Crate,
     /// The Rust module alone, on standard output or in a file.
     Rust,

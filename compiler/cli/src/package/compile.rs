@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::cache::{BYTES_MAX, Cache, Sharing};
 use super::files::Files;
-use crate::failure::{Outcome, environment};
+use crate::failure::{Failure, Outcome, environment};
 use crate::terminal;
 
 /// A variable with the digest of a package's own sources, which its copy in a cache reads. Cargo
@@ -68,12 +68,7 @@ fn compile_with(shared: Option<&Path>, folder: &Path, files: &Files) -> Outcome<
     build.args(terminal::chosen().into_iter().flat_map(|color| ["--color", color]));
     let ended = output(build.stderr(Stdio::inherit()), folder)?;
     if !ended.status.success() {
-        let failure = format!("cargo could not compile the package in `{}`", folder.display());
-        return Err(environment(failure).help(format!(
-            "cargo worked on a copy in `{}`; if that folder is the cause, remove it or set \
-             `CARGO_TARGET_DIR`",
-            entry.display()
-        )));
+        return Err(explain_failed_build(folder, &entry));
     }
     let program = program(&ended.stdout)?;
     cache
@@ -82,6 +77,29 @@ fn compile_with(shared: Option<&Path>, folder: &Path, files: &Files) -> Outcome<
     deliver(&program, &target, &folder.join("target")).map_err(|error| {
         environment(format!("cannot copy `{}` to its package: {error}", program.display()))
     })
+}
+
+/// Returns the error for the package in `folder`, after cargo has failed to build its `copy`.
+fn explain_failed_build(folder: &Path, copy: &Path) -> Failure {
+    let folder = folder.display();
+    if lacks_dependencies(copy) {
+        let failure = format!("cargo could not download the crates that `{folder}` depends on");
+        return environment(failure).help(format!(
+            "run `cargo fetch` in `{folder}` once while cargo can reach its registry; or use \
+             `evc build --variant interpreted`, which needs no crates"
+        ));
+    }
+    environment(format!("cargo could not compile the package in `{folder}`")).help(format!(
+        "cargo worked on a copy in `{}`; if that folder is the cause, remove it or set \
+         `CARGO_TARGET_DIR`",
+        copy.display()
+    ))
+}
+
+/// Whether a package needs crates that are not on this machine. `cargo tree` needs the same crates
+/// as a build, but compiles nothing.
+fn lacks_dependencies(folder: &Path) -> bool {
+    cargo(folder, "tree").arg("--offline").output().is_ok_and(|ended| !ended.status.success())
 }
 
 fn note(text: &str) -> Outcome {

@@ -1,4 +1,5 @@
-//! The copy of the runtime in a package, which makes the package self-contained.
+//! Each package has a copy of the runtime, so it needs neither a clone of evc nor evc's crates from
+//! a registry.
 
 use include_dir::{Dir, DirEntry, include_dir};
 

@@ -2,8 +2,9 @@
 //! interpreted ones, and `evc sim` can run it.
 //!
 //! Compiling is slow, so all packages share one build cache, which is kept between runs, and are
-//! built one at a time. These tests run nightly.
+//! built one at a time. Except for those of `ring`, these tests run nightly.
 
+mod ring;
 mod service;
 #[cfg(unix)]
 mod variants;
@@ -78,13 +79,6 @@ fn is_well_behaved(program: &Path) {
 #[ignore = "long"]
 fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
     let program = built();
-    let ring = Ring::new("native nodes in one process");
-    let mut command = Command::new(&program);
-    command.arg("--config").arg(ring.eager()).args(["--until", "leader"]);
-    let mut all = Node::start(&mut command, &ring.eager().with_file_name(""), "all");
-    assert_eq!(all.end(), Some(0), "{}", all.log());
-    assert_eq!(all.out(), "n2 -> client  leader (1, n2)\n", "{}", all.log());
-
     is_well_behaved(&program);
     let mut ring = Ring::new("native ring");
     let nodes = NODES.map(|node| ring.start(&program, &[], node));
