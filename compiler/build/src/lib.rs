@@ -28,6 +28,11 @@ mod generate;
 #[doc = include_str!("../../../stdlib/doc/reference/rust.md")]
 struct Manual;
 
+/// The repository's README shows the macro, which is tested here too.
+#[cfg(doctest)]
+#[doc = include_str!("../../../README.md")]
+struct Readme;
+
 #[cfg(test)]
 mod tests;
 

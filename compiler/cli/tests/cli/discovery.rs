@@ -85,7 +85,7 @@ fn the_tutorial_shows_the_shop_and_the_readme_its_counterexample() {
     let page = |path| fs::read_to_string(root().join(path)).expect("the page is there");
     let tutorial = page("stdlib/doc/tutorial.md");
     assert!(tutorial.contains(&shop("shop.evml")) && tutorial.contains(&shop("shop.toml")));
-    assert!(evc_tests::read(&root().join("README.md")).contains(&shop("shop.evml")));
+    assert!(page("README.md").contains("](examples/shop/two-tickets.svg)"));
 }
 
 #[test]

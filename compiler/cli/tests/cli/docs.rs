@@ -5,10 +5,12 @@
 
 mod command;
 mod exercises;
+mod front_page;
 mod judge;
 mod links;
 mod mistakes;
 mod page;
+mod papers;
 mod world;
 mod wrong;
 
@@ -41,6 +43,7 @@ evc_tests::test_each! {
     failing_proofs,
     glossary,
     histories,
+    host,
     internals,
     laws,
     library,
@@ -50,6 +53,7 @@ evc_tests::test_each! {
     long_searches,
     one_page,
     operations,
+    papers,
     programs,
     proofs,
     properties,

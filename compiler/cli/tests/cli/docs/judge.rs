@@ -18,6 +18,9 @@ use super::world::{self, PLACES};
 use crate::solver::has_solver;
 use evc_fixtures::manual::Kind;
 
+/// `evc-build` includes these pages, so that rustdoc compiles and runs their blocks `rust`.
+const PAGES_WITH_DOCTESTS: [&str; 2] = ["README.md", "stdlib/doc/reference/rust.md"];
+
 /// What came of judging a page.
 #[derive(Default)]
 pub struct Judgement {
@@ -91,11 +94,11 @@ impl Judge<'_> {
             Kind::Sees => self.sees(block, next),
             Kind::Toml(name) | Kind::Proof(name) => self.save(name, &block.text),
             Kind::Shell => self.shell(block, next),
-            Kind::Output | Kind::Seen => {}
+            Kind::Output | Kind::Excerpt | Kind::Seen => {}
             Kind::Manifest => self.manifest(block),
             Kind::File(path) => self.copy(block, &path),
-            Kind::Rust if self.page.stem() != "rust" => {
-                self.wrong(block.line, "programs of Rust are tested on the page `rust.md` only");
+            Kind::Rust if !PAGES_WITH_DOCTESTS.contains(&self.page.path.as_str()) => {
+                self.wrong(block.line, "no documentation test compiles the Rust of this page");
             }
             Kind::Notation if block.text.lines().any(is_command) => {
                 self.wrong(block.line, "commands belong into a block `sh`");
@@ -286,6 +289,11 @@ impl Judge<'_> {
                 });
             }
         }
+        if let Some(excerpt) = next.filter(|next| Kind::of(&next.info) == Some(Kind::Excerpt))
+            && !has_excerpt(&printed, &excerpt.text)
+        {
+            self.wrong(excerpt.line, format!("these lines are not in\n{}", printed.trim_end()));
+        }
         match output.filter(|_| runs) {
             Some(output) => self.compare(output, &printed),
             None => {
@@ -318,7 +326,7 @@ impl Judge<'_> {
         let mut before = "";
         for block in &self.page.blocks {
             let is_stray = match Kind::of(&block.info) {
-                Some(Kind::Output) => before != "sh",
+                Some(Kind::Output | Kind::Excerpt) => before != "sh",
                 Some(Kind::Seen) => before != "evml sees",
                 _ => false,
             };
@@ -349,6 +357,13 @@ impl Judge<'_> {
         }
         Judgement { wrong: self.wrong, lines }
     }
+}
+
+/// Whether a text has the lines of an excerpt one after the other, however they are indented.
+fn has_excerpt(text: &str, excerpt: &str) -> bool {
+    let lines: Vec<&str> = text.lines().map(str::trim_start).collect();
+    let wanted: Vec<&str> = excerpt.lines().map(str::trim_start).collect();
+    !wanted.is_empty() && lines.windows(wanted.len()).any(|window| window == wanted)
 }
 
 /// Whether a line starts a program that the manual uses.

@@ -43,7 +43,7 @@ fn what_concerns_rust_is_there() {
          b = { path = \"../evc/runtime/corr\" }\n~~~\n~~~rust\nfn main() {}\n~~~\n",
         expect![[r#"
             page.md:3: there is no such package
-            page.md:5: programs of Rust are tested on the page `rust.md` only
+            page.md:5: no documentation test compiles the Rust of this page
         "#]],
     );
 }
@@ -60,6 +60,22 @@ fn a_copy_of_a_file_is_compared_with_it() {
             3 words: one two three
             6 words: to be or not to be
             page.md:4: cannot read `none.rs`: entity not found
+        "#]],
+    );
+}
+
+#[test]
+fn an_excerpt_has_consecutive_lines_of_an_output() {
+    check(
+        "excerpts",
+        "~~~evml a.evml\nlet a = 1 ;;\nlet b = 2 ;;\nlet c = 3 ;;\n~~~\n\
+         ~~~sh\nevc check a.evml --types\n~~~\n~~~rs excerpt\nb : Int\nc : Int\n~~~\n\
+         ~~~sh\nevc check a.evml --types\n~~~\n~~~rs excerpt\na : Int\nc : Int\n~~~\n",
+        expect![[r#"
+            page.md:16: these lines are not in
+            a : Int
+            b : Int
+            c : Int
         "#]],
     );
 }
