@@ -1,12 +1,16 @@
 //! Finds the configurations beside a specification, and the specifications in a folder.
+//!
+//! For a specification inside a Rust file, the configurations are beside that file or in the folder
+//! of its package.
 
 use std::path::{Path, PathBuf};
 
 use evc_base::{FileId, similar};
 use evc_config::fields::{File, has_key};
 use evc_driver::Files;
+use evc_driver::rust::{self, Address, Located};
 
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, not_located};
 
 /// A specification with one of its configurations.
 pub struct Pair {
@@ -25,6 +29,17 @@ impl Pair {
 /// The configurations that `evc verify` checks for a specification or a folder: the configuration
 /// that is named, or else all with a section `[verify]`, or else [the usual one](usual).
 pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Vec<Pair>> {
+    let is_rust = Address::of(&path.to_string_lossy()).is_some();
+    let path = &if is_rust { specification(files, path)? } else { path.to_owned() };
+    if named.is_none()
+        && let Some(surroundings) = Surroundings::of_embedded(files, path)?
+    {
+        let configurations = surroundings.with_table(files, "verify")?;
+        if configurations.is_empty() {
+            return Ok(vec![usual(files, path, None)?]);
+        }
+        return Ok(configurations.into_iter().map(|config| Pair::new(path, config)).collect());
+    }
     let configurations = match named {
         Some(_) => Vec::new(),
         None => with_table(files, folder(files, path), "verify")?,
@@ -57,10 +72,10 @@ pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result
     {
         belonging.retain(has_owner);
     }
-    let used = match belonging.is_empty() {
-        true if files.is_file(&namesake(&file)) => vec![namesake(&file)],
-        true => others,
-        false => belonging,
+    let used = if belonging.is_empty() {
+        namesake(files, &file, "").map_or(others, |config| vec![config])
+    } else {
+        belonging
     };
     Ok(used.into_iter().map(|config| Pair::new(&file, config)).collect())
 }
@@ -73,25 +88,24 @@ pub fn usual(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Pai
     if let Some(named) = named {
         return Ok(Pair::new(&file, named.to_owned()));
     }
-    if files.is_file(&namesake(&file)) {
-        return Ok(Pair::new(&file, namesake(&file)));
+    if let Some(config) = namesake(files, &file, "") {
+        return Ok(Pair::new(&file, config));
     }
     if file == Path::new("-") {
         let message = "a specification on standard input has no configuration beside it";
         return Err(Error::environment(message).help("name one with `--config`"));
     }
     // If the specification is missing, that is the error.
-    files.load(&file.to_string_lossy())?;
-    let specifications = with_ending(files, folder(files, &file), "evml")?;
-    let mut found = with_table(files, folder(files, &file), "locations")?;
-    found.retain(|config| may_belong(config, &file, &specifications));
-    match &found[..] {
+    files.load(Address::file_of(&file.to_string_lossy()))?;
+    let surroundings = Surroundings::of(files, &file)?;
+    match &surroundings.with_table(files, "locations")?[..] {
         [only] => Ok(Pair::new(&file, only.clone())),
-        [] => Err(Error::environment(format!(
-            "there is no configuration beside `{}`",
-            file.display()
-        ))
-        .help(format!("write `{}`, or name one with `--config`", namesake(&file).display()))),
+        [] => {
+            let message = format!("there is no configuration beside `{}`", file.display());
+            let proposed = surroundings.namesakes("").next().unwrap_or_default();
+            Err(Error::environment(message)
+                .help(format!("write `{}`, or name one with `--config`", proposed.display())))
+        }
         several => {
             let names: Vec<_> = several.iter().map(|path| path.to_string_lossy()).collect();
             Err(Error::environment(format!(
@@ -106,11 +120,8 @@ pub fn usual(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Pai
 /// The [usual] configuration of a specification. Of several, it is the first with a section
 /// `[verify]`, or else the first.
 pub fn first(files: &dyn Files, file: &Path) -> Option<PathBuf> {
-    let specifications = with_ending(files, folder(files, file), "evml").unwrap_or_default();
-    let with = |table| {
-        let found = with_table(files, folder(files, file), table).ok()?;
-        found.into_iter().find(|config| may_belong(config, file, &specifications))
-    };
+    let surroundings = Surroundings::of(files, file).ok()?;
+    let with = |table| surroundings.with_table(files, table).ok()?.into_iter().next();
     let usual = usual(files, file, None).ok().map(|pair| pair.configuration);
     usual.or_else(|| with("verify")).or_else(|| with("locations"))
 }
@@ -118,23 +129,106 @@ pub fn first(files: &dyn Files, file: &Path) -> Option<PathBuf> {
 /// The TOML files beside a specification that may be its configurations, the one with its name
 /// first. There are none if the folder cannot be listed.
 pub fn beside(files: &dyn Files, file: &Path) -> Vec<PathBuf> {
-    let listed = |ending| with_ending(files, folder(files, file), ending).unwrap_or_default();
-    let specifications = listed("evml");
-    let mut found = listed("toml");
-    found.retain(|config| files.is_file(file) && may_belong(config, file, &specifications));
-    found.sort_by_key(|config| config.file_stem() != file.file_stem());
+    if !files.is_file(Path::new(Address::file_of(&file.to_string_lossy()))) {
+        return Vec::new();
+    }
+    let Ok(surroundings) = Surroundings::of(files, file) else { return Vec::new() };
+    let all = surroundings.configurations(files, |folder| with_ending(files, folder, "toml"));
+    let mut found = all.unwrap_or_default();
+    found.sort_by_key(|config| !surroundings.is_own_name(config));
     found
+}
+
+/// Finds the configuration whose name is that of a specification and a suffix, such as
+/// `ring-trial.toml` for `ring.evml` and `-trial`.
+pub(crate) fn namesake(files: &dyn Files, file: &Path, suffix: &str) -> Option<PathBuf> {
+    Surroundings::of(files, file).ok()?.namesakes(suffix).find(|config| files.is_file(config))
+}
+
+/// Tells where the configurations of a specification are, and how they are named.
+struct Surroundings {
+    /// The configurations are looked for and named as if the specification were in these files.
+    own: Vec<PathBuf>,
+    /// These files stand for the specifications in the Rust files beside an embedded one.
+    embedded: Vec<PathBuf>,
+}
+
+impl Surroundings {
+    fn of(files: &dyn Files, file: &Path) -> Result<Self> {
+        let of_evml = || Self { own: vec![file.to_owned()], embedded: Vec::new() };
+        Ok(Self::of_embedded(files, file)?.unwrap_or_else(of_evml))
+    }
+
+    /// Returns the surroundings of a specification inside a Rust file, and `None` for any other.
+    fn of_embedded(files: &dyn Files, path: &Path) -> Result<Option<Self>> {
+        let path = path.to_string_lossy();
+        let Some(address) = Address::of(&path) else { return Ok(None) };
+        let located = rust::locate(files, address).map_err(not_located)?;
+        let Located::Embedded { path, name, package } = located else { return Ok(None) };
+        let host = Path::new(address.file);
+        let as_file = |name: &str| format!("{name}.evml");
+        let in_package = package.map(|folder| Path::new(&folder).join(as_file(&name)));
+        let mut own: Vec<_> = in_package.into_iter().collect();
+        own.push(host.with_file_name(as_file(&name)));
+        let mut embedded = Vec::new();
+        for file in with_ending(files, folder(files, host), "rs")? {
+            let names = rust::specification_names(files, &file.to_string_lossy());
+            embedded.extend(names.iter().map(|name| PathBuf::from(as_file(name))));
+            // `main.toml` belongs to `main.rs`, unless that file has several specifications.
+            if names.len() == 1 {
+                embedded.push(file);
+            }
+        }
+        if path == address.file {
+            own.push(host.to_owned());
+        }
+        Ok(Some(Self { own, embedded }))
+    }
+
+    /// Lists the paths of the configurations with the specification's name and a suffix.
+    fn namesakes(&self, suffix: &str) -> impl Iterator<Item = PathBuf> {
+        self.own.iter().filter_map(move |file| {
+            let mut name = file.file_stem()?.to_owned();
+            name.push(format!("{suffix}.toml"));
+            Some(file.with_file_name(name))
+        })
+    }
+
+    /// Whether a file has the name of the specification, apart from its extension.
+    fn is_own_name(&self, file: &Path) -> bool {
+        self.own.iter().any(|own| own.file_stem() == file.file_stem())
+    }
+
+    /// Lists the configurations that have a table with a name.
+    fn with_table(&self, files: &dyn Files, name: &str) -> Result<Vec<PathBuf>> {
+        self.configurations(files, |folder| with_table(files, folder, name))
+    }
+
+    /// Lists the files of each folder with `list`, and leaves out those of other specifications.
+    fn configurations(
+        &self,
+        files: &dyn Files,
+        list: impl Fn(&Path) -> Result<Vec<PathBuf>>,
+    ) -> Result<Vec<PathBuf>> {
+        let mut found = Vec::new();
+        for folder in self.own.iter().map(|file| folder(files, file)) {
+            let mut specifications = with_ending(files, folder, "evml")?;
+            specifications.extend(self.embedded.iter().cloned());
+            for config in list(folder)? {
+                let owner = owner(&config, &specifications);
+                if owner.is_none_or(|owner| self.is_own_name(owner)) && !found.contains(&config) {
+                    found.push(config);
+                }
+            }
+        }
+        Ok(found)
+    }
 }
 
 /// The path itself if it is a folder, otherwise the folder that contains the file.
 fn folder<'p>(files: &dyn Files, path: &'p Path) -> &'p Path {
     let parent = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     if files.is_folder(path) { path } else { parent.unwrap_or(Path::new(".")) }
-}
-
-/// The configuration with the name of a specification.
-fn namesake(specification: &Path) -> PathBuf {
-    specification.with_extension("toml")
 }
 
 /// The files of a folder with the given extension, sorted.
@@ -201,14 +295,25 @@ fn named_like<'f>(
 }
 
 /// The path itself if it is a file. For a folder, its only specification, or the one that is named
-/// after the folder.
+/// after the folder. For a Rust file whose `event_class!` names a file, that file.
 pub fn specification(files: &dyn Files, path: &Path) -> Result<PathBuf> {
     if !files.is_folder(path) {
-        return Ok(path.to_owned());
+        let text = path.to_string_lossy();
+        let Some(address) = Address::of(&text) else { return Ok(path.to_owned()) };
+        let (Located::File(path) | Located::Embedded { path, .. }) =
+            rust::locate(files, address).map_err(not_located)?;
+        return Ok(path.into());
     }
     match &with_ending(files, path, "evml")?[..] {
         [only] => Ok(only.clone()),
-        [] => Err(Error::environment(format!("there is no specification in `{}`", path.display()))),
+        [] => {
+            let error =
+                Error::environment(format!("there is no specification in `{}`", path.display()));
+            if files.is_file(&path.join("Cargo.toml")) {
+                return Err(error.help("name the Rust file that calls `event_class!`"));
+            }
+            Err(error)
+        }
         several if let Some(main) = named_like(files, path, several) => Ok(main.clone()),
         _ => Err(Error::environment(format!(
             "there are several specifications in `{}`: name one of them",

@@ -6,6 +6,7 @@ use evc_base::{Diagnostic, SourceMap, similar};
 use evc_deployment::DeploymentError;
 use evc_driver::LoadError;
 use evc_driver::render::{Format, render};
+use evc_driver::rust::NotLocated;
 use evc_reference::{NoClaim, Unusable};
 use evc_sim::SimError;
 use evc_verify::VerifyError;
@@ -122,6 +123,14 @@ impl From<Diagnostics> for Error {
 impl From<LoadError> for Error {
     fn from(error: LoadError) -> Self {
         Self::environment(error)
+    }
+}
+
+/// Converts the reason why a Rust file yields no specification.
+pub(crate) fn not_located(reason: NotLocated) -> Error {
+    match reason {
+        NotLocated::Load(error) => error.into(),
+        NotLocated::Refused(sources, all) => Diagnostics { sources, all }.into(),
     }
 }
 

@@ -1,11 +1,11 @@
 //! Proof files, and the runs that a proof is about.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use evc_base::Diagnostic;
 use evc_deployment::Deployment;
 use evc_driver::config::Configuration;
+pub use evc_driver::proof_path;
 use evc_driver::{Analysis, Files};
 use evc_hir::ty::Scheme;
 use evc_hir::{Def, DefId, DefKind, Direction, Expr};
@@ -15,11 +15,6 @@ use evc_runtime::trace::{Record, Trace};
 
 use crate::deployment::read_again;
 use crate::error::{Diagnostics, Result};
-
-/// The path of the proof of the specification in a file.
-pub fn proof_path(file: &str) -> String {
-    Path::new(file).with_extension("proof").display().to_string()
-}
 
 /// The specification in a `file`, with the `text` of its proof at a `path`.
 pub fn with_proof(files: &dyn Files, file: &str, path: &str, text: &str) -> Result<Analysis> {

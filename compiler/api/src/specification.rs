@@ -25,7 +25,8 @@ pub struct Specification {
 
 impl Specification {
     /// Loads and checks a specification. Its configurations, its proof and all other files will
-    /// also be read from `files`.
+    /// also be read from `files`. The path may name a Rust file that calls `event_class!`, as
+    /// `src/main.rs` and `src/main.rs:lock` do.
     ///
     /// # Errors
     /// If the text cannot be read, or has errors.
@@ -80,9 +81,9 @@ impl Specification {
         self.analysis
     }
 
-    /// The path from which the specification was loaded.
+    /// The path from which the specification can be loaded again.
     pub fn path(&self) -> &str {
-        &self.analysis.sources.source(self.analysis.file).name
+        self.analysis.sources.source(self.analysis.file).path()
     }
 
     /// Loads a configuration, and checks it against the specification.

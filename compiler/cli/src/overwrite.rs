@@ -3,7 +3,7 @@
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
-use evc_driver::Analysis;
+use evc_driver::{Analysis, loader, rust};
 use same_file::is_same_file;
 
 use crate::failure::{Outcome, environment};
@@ -36,7 +36,7 @@ impl Inputs {
             let is_same = |input: &PathBuf| is_same_file(input, &output).is_ok_and(|is| is);
             let what = if self.0.iter().any(is_same) {
                 "an input of this command"
-            } else if output.extension().is_some_and(is_of_source) {
+            } else if output.extension().is_some_and(is_of_source) || has_macro_call(&output) {
                 "a specification or a proof"
             } else {
                 continue;
@@ -46,6 +46,12 @@ impl Inputs {
         }
         Ok(())
     }
+}
+
+/// Whether a file is Rust that calls `event_class!`.
+fn has_macro_call(file: &Path) -> bool {
+    file.extension().is_some_and(|extension| extension == "rs")
+        && loader::read(file).is_ok_and(|text| rust::has_specification(&text))
 }
 
 /// Whether specifications or proofs have this extension.

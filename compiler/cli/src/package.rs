@@ -11,6 +11,8 @@ mod watch;
 
 use std::path::Path;
 
+use evc_driver::rust::Address;
+
 pub use compile::{compile, has_cargo};
 pub use files::Files;
 pub use lock::lock;
@@ -25,10 +27,12 @@ const KEPT_NAMES: &[&str] = &["build", "deps", "examples", "incremental"];
 /// The packages of the runtime, which every generated package contains.
 const RUNTIME: &[&str] = &["evc-base", "evc-config", "evc-net", "evc-runtime", "evc-store"];
 
-/// A valid package name, derived from the specification's file name.
+/// A valid package name, derived from the specification's file name. A specification inside a Rust
+/// file gives its own name, because most such files are called `main.rs`.
 pub fn name(file: &str, specification: &str) -> String {
     let stem = Path::new(file).file_stem().map(|stem| stem.to_string_lossy().into_owned());
-    let stem = stem.filter(|stem| stem != "-").unwrap_or_else(|| specification.to_owned());
+    let stem = stem.filter(|stem| stem != "-" && Address::of(file).is_none());
+    let stem = stem.unwrap_or_else(|| specification.to_owned());
     let legal = |c: char| if c.is_ascii_alphanumeric() || c == '-' || c == '_' { c } else { '-' };
     let name: String = stem.chars().map(legal).collect();
     if is_name(&name) { name } else { format!("spec-{name}") }

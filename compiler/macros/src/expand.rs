@@ -2,19 +2,14 @@
 
 use std::path::Path;
 
-use evc_base::{Diagnostic, Label, Position};
+use evc_base::{Diagnostic, Label, SourceMap};
 use evc_driver::render::{Format, render};
+use evc_driver::rust::{Mistake, Place, respelled};
 use evc_driver::{Analysis, Disk, LoadError, Loader};
 use proc_macro2::{Span, TokenStream};
-use quote::{quote, quote_spanned};
-use syn::LitStr;
+use quote::quote;
 
-use crate::inline::Inline;
-use crate::input::Input;
-use crate::spelling;
-
-/// The file name that findings and faults use for a string with escapes.
-const HERE: &str = "event_class!";
+use crate::tokens::Tokens;
 
 /// Where the macro is used.
 #[derive(Clone, Copy)]
@@ -24,46 +19,31 @@ pub struct Call<'c> {
     /// The name of the Rust file.
     pub file: &'c str,
     /// Tells where a token is in it.
-    pub position: fn(Span) -> Position,
+    pub place_of: fn(Span) -> Place,
 }
 
 /// The expansion of the macro.
-pub fn expand(tokens: TokenStream, call: Call<'_>) -> TokenStream {
-    let input = syn::parse2(tokens);
-    input.and_then(|input| module(input, call)).unwrap_or_else(syn::Error::into_compile_error)
+pub fn expand(stream: TokenStream, call: Call<'_>) -> TokenStream {
+    module(&Tokens::new(stream, call.place_of), call).unwrap_or_else(|errors| {
+        assert!(!errors.is_empty(), "the compiler says why it refuses a specification");
+        errors.into_iter().map(syn::Error::into_compile_error).collect()
+    })
 }
 
-/// Where findings about a specification are shown.
-enum Shown {
-    /// At a literal: the text or the path of a file.
-    Literal(Span),
-    /// At the very tokens.
-    Tokens(Inline),
+/// Analyses the specification of a call.
+pub fn analyse(tokens: &Tokens, call: Call<'_>) -> Result<Analysis, Vec<Mistake>> {
+    evc_driver::analyse_call(&Files { root: call.root }, call.file, &tokens.arguments)
 }
 
-fn module(input: Input, call: Call<'_>) -> syn::Result<TokenStream> {
-    let (name, text, shown) = match input {
-        Input::File(path) => (path.value(), None, Shown::Literal(path.span())),
-        Input::Text(text) => {
-            let (name, placed) = placed(&text, call);
-            (name.to_owned(), Some(placed), Shown::Literal(text.span()))
-        }
-        Input::Inline(tokens) => {
-            let inline = Inline::read(tokens, call.position)?;
-            (call.file.to_owned(), Some(inline.text.clone()), Shown::Tokens(inline))
-        }
+fn module(tokens: &Tokens, call: Call<'_>) -> Result<TokenStream, Vec<syn::Error>> {
+    let untranslatable = |Mistake { code, place, message, help, .. }| {
+        tokens.error_at(&place, format!("{message} [{code}]\n  help: {help}"))
     };
-    let files = Files { root: call.root, here: text.as_deref().map(|text| (name.as_str(), text)) };
-    let analysis =
-        evc_driver::analyse(&files, &name).map_err(|error| shown.at_all(&error.to_string()))?;
-    let refused = |found: Vec<Diagnostic>| {
-        let found = found.iter().filter(|found| found.is_error());
-        let errors = found.map(|found| shown.error(found, &analysis, call));
-        let all = errors.reduce(|mut all, error| {
-            all.combine(error);
-            all
-        });
-        all.unwrap_or_else(|| shown.at_all("the specification cannot be compiled to Rust"))
+    let analysis = analyse(tokens, call)
+        .map_err(|mistakes| mistakes.into_iter().map(untranslatable).collect::<Vec<_>>())?;
+    let refused = |found: Vec<Diagnostic>| -> Vec<syn::Error> {
+        let errors = found.iter().filter(|found| found.is_error());
+        errors.map(|found| error(found, &analysis, tokens)).collect()
     };
     let system = evc_driver::lower(&analysis).map_err(refused)?;
     let items = evc_codegen::generate(&system, &analysis.sources)
@@ -71,88 +51,54 @@ fn module(input: Input, call: Call<'_>) -> syn::Result<TokenStream> {
         .in_place(|usual| evc_driver::as_written(&analysis, usual))
         .tokens();
     // The compiler only looks again at files that it has read itself.
-    let read = analysis.files().skip(usize::from(text.is_some()));
-    let read = read.map(|file| files.path(file).map_err(|error| shown.at_all(&error.to_string())));
-    let read = read.collect::<syn::Result<Vec<_>>>()?;
+    let is_embedded = analysis.sources.source(analysis.file).embedding().is_some();
+    let files = Files { root: call.root };
+    let read = analysis.files().skip(usize::from(is_embedded));
+    let read = read.map(|file| files.path(file).expect("the file was read from this path"));
     Ok(quote! {
         #(const _: &[u8] = ::core::include_bytes!(#read);)*
         #items
     })
 }
 
-/// The text of a string with its name. If the string has no escapes, the text is shifted to its
-/// lines and columns in the Rust file, so that findings and faults cite those positions.
-fn placed<'c>(text: &LitStr, call: Call<'c>) -> (&'c str, String) {
-    let value = text.value();
-    let token = text.token().to_string();
-    let Some((quote, _)) = token.split_once(&value).filter(|(quote, _)| !quote.is_empty()) else {
-        return (HERE, value);
-    };
-    let at = (call.position)(text.span());
-    let lines = "\n".repeat(at.line.saturating_sub(1) as usize);
-    let blanks = " ".repeat(at.column.saturating_sub(1) as usize + quote.len());
-    (call.file, format!("{lines}{blanks}{value}"))
-}
-
-impl Shown {
-    /// An error about no place in particular.
-    fn at_all(&self, message: &str) -> syn::Error {
-        match self {
-            Self::Literal(span) => syn::Error::new(*span, message),
-            Self::Tokens(_) => syn::Error::new(Span::call_site(), message),
-        }
+/// Converts a finding to an error at its place. What is wrong with an included text is shown where
+/// it is included.
+fn error(found: &Diagnostic, analysis: &Analysis, tokens: &Tokens) -> syn::Error {
+    let sources = &analysis.sources;
+    let short = render(sources, std::slice::from_ref(found), Format::Short, false);
+    let found = respelled(sources, found);
+    let with_position = message(short.trim_end(), &found, sources);
+    if !sources.source(analysis.file).embedding().is_some_and(|it| it.is_respelled) {
+        return tokens.error_at_literal(with_position);
     }
-
-    /// A finding as an error at its place; what is wrong with an included text is shown where it
-    /// is included.
-    fn error(&self, found: &Diagnostic, analysis: &Analysis, call: Call<'_>) -> syn::Error {
-        let sources = &analysis.sources;
-        let short = render(sources, std::slice::from_ref(found), Format::Short, false);
-        let place = |span: evc_base::Span| {
-            let (name, at) = match self {
-                Self::Tokens(inline) if span.file == analysis.file => {
-                    (call.file, (call.position)(inline.tokens(span).0))
-                }
-                _ => (&*sources.source(span.file).name, sources.position(span)),
-            };
-            format!("{name}:{}:{}", at.line, at.column)
-        };
-        let Self::Tokens(inline) = self else {
-            return self.at_all(&message(short.trim_end(), found, place));
-        };
-        let own = |label: &&Label| label.span.file == analysis.file;
-        let Some(shown) = std::iter::once(&found.primary).chain(&found.labels).find(own) else {
-            return self.at_all(&message(short.trim_end(), found, place));
-        };
-        let message = if shown.span == found.primary.span {
-            let head = format!("{} [{}]", found.message, found.code);
-            spelling::to_rust(&message(&head, found, place))
-        } else {
-            message(short.trim_end(), found, place)
-        };
-        let (first, last) = inline.tokens(shown.span);
-        let first = quote_spanned!(first => _);
-        let last = quote_spanned!(last => _);
-        syn::Error::new_spanned(quote!(#first #last), message)
+    if found.primary.span.file == analysis.file {
+        let head = format!("{} [{}]", found.message, found.code);
+        let place = sources.place(found.primary.span);
+        return tokens.error_at(&place, message(&head, &found, sources));
+    }
+    match found.labels.iter().find(|label| label.span.file == analysis.file) {
+        Some(include) => tokens.error_at(&sources.place(include.span), with_position),
+        None => syn::Error::new(Span::call_site(), with_position),
     }
 }
 
 /// All that a finding says: `head`, then lines that explain it.
-fn message(head: &str, found: &Diagnostic, place: impl Fn(evc_base::Span) -> String) -> String {
+fn message(head: &str, found: &Diagnostic, sources: &SourceMap) -> String {
     let mut lines = vec![head.to_owned()];
     lines.extend(Some(&found.primary.text).filter(|text| !text.is_empty()).cloned());
     lines.extend(found.notes.iter().cloned());
-    let label = |label: &Label| format!("{}: {}", place(label.span), label.text);
-    lines.extend(found.labels.iter().map(label));
+    for Label { span, text } in &found.labels {
+        let name = &sources.source(span.file).name;
+        let at = sources.position(*span);
+        lines.push(format!("{name}:{}:{}: {text}", at.line, at.column));
+    }
     lines.extend(found.help.iter().map(|help| format!("help: {help}")));
     lines.join("\n  ")
 }
 
-/// The texts that a specification may consist of: the one that is written here, and the files
-/// under the package's folder, named relative to it.
+/// The files under the package's folder, named relative to it.
 struct Files<'f> {
     root: Option<&'f Path>,
-    here: Option<(&'f str, &'f str)>,
 }
 
 impl Files<'_> {
@@ -173,9 +119,6 @@ impl Files<'_> {
 
 impl Loader for Files<'_> {
     fn load(&self, path: &str) -> Result<String, LoadError> {
-        match self.here {
-            Some((name, text)) if name == path => Ok(text.to_owned()),
-            _ => Disk.load(&self.path(path)?),
-        }
+        Disk.load(&self.path(path)?)
     }
 }

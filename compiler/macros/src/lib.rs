@@ -1,13 +1,11 @@
 //! event_class!: evml inside Rust.
 //!
-//! This file is only the entry point that a procedural macro needs; `input` reads the arguments,
-//! `inline` turns tokens of Rust into evml, with `spelling` for its names, and `expand` makes the
+//! This file is only the entry point that a procedural macro needs. `tokens` gives the arguments to
+//! `evc_driver::rust`, which translates them as it does for the commands, and `expand` makes the
 //! module's items or errors.
 
 mod expand;
-mod inline;
-mod input;
-mod spelling;
+mod tokens;
 
 #[cfg(test)]
 mod tests;
@@ -15,6 +13,7 @@ mod tests;
 use std::path::PathBuf;
 
 use evc_base::Position;
+use evc_driver::rust::Place;
 use proc_macro::TokenStream;
 
 use expand::Call;
@@ -77,20 +76,28 @@ use expand::Call;
 ///
 /// All mistakes in a specification become errors at once; tokens that mean nothing in evml come
 /// first. Errors of the first form point at the tokens in the Rust file. Errors of the other forms
-/// name line and column: in the file that is read, or for a string in the Rust file, unless the
-/// string has escapes. Warnings are not shown, because Rust lets no macro warn; `evc check` shows
-/// them.
+/// name line and column: in the file that is read, or for a string in the Rust file. Warnings are
+/// not shown, because Rust lets no macro warn; `evc check src/main.rs` shows them.
+///
+/// # Claims
+///
+/// The macro does not check invariants and guarantees. `evc verify src/main.rs` does: each command
+/// reads the specification from the Rust file.
 #[proc_macro]
 pub fn event_class(input: TokenStream) -> TokenStream {
     let root = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let file = proc_macro::Span::call_site().file();
     let file = file.rsplit(['/', '\\']).next().unwrap_or(&file);
-    let call = Call { root: root.as_deref(), file, position };
+    let call = Call { root: root.as_deref(), file, place_of };
     expand::expand(input.into(), call).into()
 }
 
 /// Where a token is in its file.
-fn position(span: proc_macro2::Span) -> Position {
+fn place_of(span: proc_macro2::Span) -> Place {
+    let position = |span: proc_macro::Span| Position {
+        line: span.line() as u32,
+        column: span.column() as u32,
+    };
     let span = span.unwrap();
-    Position { line: span.line() as u32, column: span.column() as u32 }
+    position(span.start())..position(span.end())
 }

@@ -3,12 +3,16 @@
 use std::path::Path;
 
 use evc_base::Position;
+use evc_driver::{Analysis, Disk, LoadError, Loader};
 use proc_macro2::TokenStream;
 use quote::quote;
 
-use crate::expand::{Call, expand};
+use crate::expand::{Call, analyse, expand};
+use crate::tokens::Tokens;
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples");
+
+const START: Position = Position { line: 1, column: 1 };
 
 const PING: &str = "specification ping\n\
     parameter server : Loc\n\
@@ -23,9 +27,35 @@ fn expanded(tokens: TokenStream) -> TokenStream {
     expanded_in(Some(Path::new(EXAMPLES)), tokens)
 }
 
+/// Expands, and asserts that a command gives the same IR for the same tokens, or also none.
 fn expanded_in(root: Option<&Path>, tokens: TokenStream) -> TokenStream {
-    let position = |_| Position { line: 1, column: 1 };
-    expand(tokens, Call { root, file: "main.rs", position })
+    let place_of = |_| START..START;
+    let call = Call { root, file: "main.rs", place_of };
+    if let Some(folder) = root {
+        let ir = |analysis: Analysis| {
+            evc_driver::lower(&analysis).ok().map(|system| evc_driver::dump::ir(&system))
+        };
+        let of_macro = analyse(&Tokens::new(tokens.clone(), place_of), call).ok().and_then(ir);
+        let package = Package { folder, main: format!("event_class! {{ {tokens} }}") };
+        assert_eq!(ir(evc_driver::analyse(&package, "src/main.rs").unwrap()), of_macro);
+    }
+    expand(tokens, call)
+}
+
+/// A folder as a command sees it, with a manifest and with this text in `src/main.rs`.
+struct Package<'p> {
+    folder: &'p Path,
+    main: String,
+}
+
+impl Loader for Package<'_> {
+    fn load(&self, path: &str) -> Result<String, LoadError> {
+        match path {
+            "Cargo.toml" => Ok("[package]".to_owned()),
+            "src/main.rs" => Ok(self.main.clone()),
+            _ => Disk.load(self.folder.join(path).to_str().unwrap()),
+        }
+    }
 }
 
 /// The items, which must be Rust.
@@ -45,6 +75,11 @@ fn errors(tokens: TokenStream) -> Vec<String> {
         other => panic!("expected errors only, got {}", quote!(#other)),
     };
     items(tokens).into_iter().map(text).collect()
+}
+
+/// Cites where some words stand in the literal of a text, whose line breaks are escapes.
+fn place_in(text: &str, words: &str) -> String {
+    format!("main.rs:1:{}:", quote!(#text).to_string().find(words).unwrap() + 1)
 }
 
 fn has_struct(items: &[syn::Item], name: &str) -> bool {
@@ -80,8 +115,8 @@ fn errors_name_their_place_in_the_text() {
     let wrong = PING.replace("client ()", "clientt ()").replace(": Unit", ": Unti");
     let errors = errors(expanded(quote!(#wrong)));
     assert_eq!(errors.len(), 2, "{errors:?}");
-    assert!(errors[0].starts_with("event_class!:4:15: error[EV"), "{errors:?}");
-    assert!(errors[1].starts_with("event_class!:5:36: error[EV"), "{errors:?}");
+    assert!(errors[0].starts_with(&format!("{} error[EV", place_in(&wrong, "Unti"))), "{errors:?}");
+    assert!(errors[1].starts_with(&place_in(&wrong, "clientt")), "{errors:?}");
     assert!(errors[1].contains("`clientt`"), "{errors:?}");
     assert!(errors[1].contains("\n  help: "), "{errors:?}");
     assert!(!errors[1].ends_with('\n'), "{errors:?}");
@@ -91,8 +126,8 @@ fn errors_name_their_place_in_the_text() {
 fn errors_show_the_other_places_too() {
     let twice = PING.replace("output pong", "input ping : Int\noutput pong");
     let errors = errors(expanded(quote!(#twice)));
-    assert!(errors[0].starts_with("event_class!:4:"), "{errors:?}");
-    assert!(errors[0].contains("\n  event_class!:3:"), "{errors:?}");
+    assert!(errors[0].starts_with(&place_in(&twice, "ping : Int")), "{errors:?}");
+    assert!(errors[0].contains(&place_in(&twice, "ping : Loc")), "{errors:?}");
 }
 
 #[test]

@@ -30,6 +30,9 @@ codes! {
     ILLEGAL_PATTERN = 13, "a pattern that is not allowed in this place";
     NESTED_TOO_DEEPLY = 14, "an expression that is nested too deeply";
     FILE_TOO_LARGE = 15, "a source text of 4 GiB or more";
+    MALFORMED_RUST = 16, "a Rust file that cannot be split into tokens";
+    NOT_ONE_SPECIFICATION = 17, "a Rust file without a specification, or with several";
+    BAD_MACRO_CALL = 18, "a call of `event_class!` that cannot be translated to evml";
     NOT_YET = 90, "a construct of the language that this version does not compile yet";
     // 0100-0199: names
     UNKNOWN_NAME = 101, "an unknown name";

@@ -1,27 +1,25 @@
 //! The texts a compilation reads, with line and column of every byte.
 
-use crate::span::{FileId, Span};
+use std::ops::Range;
 
-/// A place as people count it: lines and columns from 1, columns in characters.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Position {
-    /// Line, from 1.
-    pub line: u32,
-    /// Column in Unicode scalar values, from 1.
-    pub column: u32,
-}
+use crate::embedding::Embedding;
+pub use crate::position::Position;
+use crate::span::{FileId, Span};
 
 /// One text with the name it is reported under.
 #[derive(Clone, Debug)]
 pub struct Source {
     /// The name shown to users: the path as they wrote it, or `<stdin>`.
     pub name: String,
-    /// The whole text.
+    /// The whole text. If it is embedded in another file, this is its translation to evml.
     pub text: String,
     /// Whether it is a text of the library, which users do not have.
     is_library: bool,
     /// Byte offset of the start of every line.
     lines: Vec<u32>,
+    embedding: Option<Embedding>,
+    /// The text is embedded in this file. A macro gets only tokens, and so has no such file.
+    host: Option<Box<Source>>,
 }
 
 impl Source {
@@ -29,7 +27,24 @@ impl Source {
     fn new(name: String, text: String, is_library: bool) -> Self {
         let starts = text.bytes().enumerate().filter(|(_, b)| *b == b'\n');
         let lines = std::iter::once(0).chain(starts.map(|(i, _)| i as u32 + 1)).collect();
-        Self { name, text, is_library, lines }
+        Self { name, text, is_library, lines, embedding: None, host: None }
+    }
+
+    /// Tells where the text comes from, if it is embedded in another file.
+    pub fn embedding(&self) -> Option<&Embedding> {
+        self.embedding.as_ref()
+    }
+
+    /// Returns the path that loads this text again. Unlike the name, it chooses among the texts of
+    /// one file.
+    pub fn path(&self) -> &str {
+        self.embedding.as_ref().map_or(&self.name, |embedding| &embedding.path)
+    }
+
+    /// Returns the file as its author has written it: the host of an embedded text, or else the
+    /// text itself.
+    pub fn written(&self) -> &Self {
+        self.host.as_deref().unwrap_or(self)
     }
 
     /// How many lines the text has; a line break at the end starts one more.
@@ -38,20 +53,34 @@ impl Source {
     }
 
     /// The bytes of a line, counted from 0, with its line break; `None` past the last.
-    pub fn line_bounds(&self, line: usize) -> Option<std::ops::Range<usize>> {
+    pub fn line_bounds(&self, line: usize) -> Option<Range<usize>> {
         let start = *self.lines.get(line)? as usize;
         let end = self.lines.get(line + 1).map_or(self.text.len(), |next| *next as usize);
         Some(start..end)
     }
 
     /// Line and column of a byte offset; an offset past the end counts as the end, and one inside
-    /// a character as its start.
+    /// a character as its start. For an embedded text, they are those in its host.
     pub fn position(&self, offset: u32) -> Position {
+        if let Some(embedding) = &self.embedding {
+            return embedding.start_of(offset);
+        }
         let offset = self.text.floor_char_boundary(offset as usize) as u32;
         let line = self.lines.partition_point(|start| *start <= offset).max(1) - 1;
         let start = self.lines.get(line).copied().unwrap_or(0);
         let before = self.text.get(start as usize..offset as usize).unwrap_or("");
         Position { line: line as u32 + 1, column: before.chars().count() as u32 + 1 }
+    }
+
+    /// Finds the bytes between two positions of a text that is not embedded.
+    pub fn bytes_at(&self, place: &Range<Position>) -> Range<usize> {
+        let offset = |Position { line, column }| {
+            let bounds = self.line_bounds(line as usize - 1).expect("the text has this line");
+            let text = self.text.get(bounds.clone()).expect("a line has whole characters");
+            let found = text.char_indices().nth(column as usize - 1);
+            found.map_or(bounds.end, |(offset, _)| bounds.start + offset)
+        };
+        offset(place.start)..offset(place.end)
     }
 }
 
@@ -75,6 +104,19 @@ impl SourceMap {
     /// Adds a text of the library.
     pub fn add_library(&mut self, name: impl Into<String>, text: impl Into<String>) -> FileId {
         self.push(Source::new(name.into(), text.into(), true))
+    }
+
+    /// Adds a text that was translated from a part of the file `name`, whose whole text is `host`.
+    pub fn add_embedded(
+        &mut self,
+        name: &str,
+        text: String,
+        embedding: Embedding,
+        host: Option<String>,
+    ) -> FileId {
+        let host = host.map(|host| Box::new(Source::new(name.to_owned(), host, false)));
+        let source = Source::new(name.to_owned(), text, false);
+        self.push(Source { embedding: Some(embedding), host, ..source })
     }
 
     fn push(&mut self, source: Source) -> FileId {
@@ -104,9 +146,54 @@ impl SourceMap {
         text.get(span.start as usize..span.end as usize).unwrap_or("")
     }
 
+    /// Returns the characters of a span in the spelling of their author, for a report. Tokens of a
+    /// host are written on one line, without the comments between them.
+    pub fn quote(&self, span: Span) -> String {
+        let source = self.source(span.file);
+        let (embedding, host) = match (&source.embedding, &source.host) {
+            (Some(embedding), Some(host)) if embedding.is_respelled => (embedding, host),
+            _ => return self.text(span).to_owned(),
+        };
+        let mut quoted = String::new();
+        let mut last_end = None;
+        for place in embedding.places_of(span.start..span.end) {
+            if last_end.is_some_and(|end| end != place.start) {
+                quoted.push(' ');
+            }
+            quoted.push_str(host.text.get(host.bytes_at(place)).expect("the host has this place"));
+            last_end = Some(place.end);
+        }
+        quoted
+    }
+
+    /// Whether the author of a span has written it in another spelling than that of evml.
+    pub fn is_respelled(&self, span: Span) -> bool {
+        self.source(span.file).embedding().is_some_and(|embedding| embedding.is_respelled)
+    }
+
+    /// Finds the bytes of a span in the [written](Source::written) file.
+    pub fn written_bytes(&self, span: Span) -> Range<usize> {
+        match &self.source(span.file).host {
+            Some(host) => host.bytes_at(&self.place(span)),
+            None => span.start as usize..span.end as usize,
+        }
+    }
+
     /// Where a span starts.
     pub fn position(&self, span: Span) -> Position {
         self.source(span.file).position(span.start)
+    }
+
+    /// Tells where a span starts and where it ends.
+    pub fn place(&self, span: Span) -> Range<Position> {
+        let source = self.source(span.file);
+        let start = source.position(span.start);
+        match &source.embedding {
+            Some(_) if span.start == span.end => start..start,
+            // The tokens that one macro of Rust gives to another can come in any order.
+            Some(embedding) => start..embedding.end_of(span.end).max(start),
+            None => start..source.position(span.end),
+        }
     }
 
     /// Whether a place is in the library.

@@ -31,7 +31,7 @@ pub fn leave_out(Analysis { hir, sources, included, .. }: &mut Analysis) -> Resu
                 Some(id) if searched.contains(&id) => {}
                 Some(id) => searched.push(id),
                 None => {
-                    let found = sources.text(element.span);
+                    let found = sources.quote(element.span);
                     let message =
                         format!("expected a guarantee of the specification, found `{found}`");
                     let error = Diagnostic::error(codes::NOT_YET, element.span, message);

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use evc_config::{Byzantine, Limits};
 use evc_deduce::Deduction;
-use evc_driver::{Analysis, Memory, is_proof_warning};
+use evc_driver::{Analysis, is_proof_warning, snapshot};
 use evc_ir::System;
 use evc_prove::{
     Assumption, Control, Findings, Progress, ProveError, Sameness, Solver, Task, Verdict,
@@ -411,9 +411,7 @@ impl Prover<'_> {
     /// The function that analyses the specification with the text of a proof. It has the texts of
     /// an earlier analysis, because the files may change while a search goes on.
     fn analyser<'s>(&'s self, earlier: &Analysis, path: &'s str) -> impl Fn(&str) -> Analysis + 's {
-        let ids = [&earlier.file].into_iter().chain(&earlier.included);
-        let sources = ids.map(|id| earlier.sources.source(*id));
-        let texts: Memory = sources.map(|source| (&source.name, &*source.text)).collect();
+        let texts = snapshot::memory(&snapshot::texts(earlier));
         move |text| {
             evc_driver::analyse_with_proof(&texts, self.specification.path(), path, text)
                 .expect("the text is in memory")

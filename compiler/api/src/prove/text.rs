@@ -116,7 +116,7 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
 /// The method of a proof with the word that has chosen it, unless it is the plain one.
 pub fn method(Verdicts { choosing_word, sources, .. }: &Verdicts) -> Option<String> {
     let word = (*choosing_word)?;
-    Some(format!("path by path, chosen by `{}` at {}", sources.text(word), place(word, sources)))
+    Some(format!("path by path, chosen by `{}` at {}", sources.quote(word), place(word, sources)))
 }
 
 /// The last events of the run in which a lemma is false.
@@ -417,7 +417,7 @@ fn failure(
                  each is unsent, or its destination has received an equal one";
     }
     for span in unknown.iter().take(UNKNOWN_MAX) {
-        let code = sources.text(*span);
+        let code = sources.quote(*span);
         let is_short = code.len() <= QUOTED_MAX && !code.contains('\n');
         let value = if is_short { format!("value of `{code}`") } else { "value".to_owned() };
         let place = place(*span, sources);
@@ -449,6 +449,7 @@ fn open_goal(failure: &Failure, judgement: &Judgement, verdicts: &Verdicts) -> S
 }
 
 fn refused(Refusal { span, reason }: &Refusal, sources: &SourceMap) -> String {
+    let reason = evc_driver::rust::respelled_remark(sources, *span, reason);
     format!("not evaluated: {}: {reason}", place(*span, sources))
 }
 

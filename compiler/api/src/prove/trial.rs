@@ -129,10 +129,7 @@ impl Trial {
 
 /// The configuration for the trial of a specification, if the user names none.
 pub fn beside(files: &dyn Files, file: &Path) -> Option<PathBuf> {
-    let mut name = file.file_stem()?.to_owned();
-    name.push("-trial.toml");
-    let own = file.with_file_name(name);
-    if files.is_file(&own) { Some(own) } else { discovery::first(files, file) }
+    discovery::namesake(files, file, "-trial").or_else(|| discovery::first(files, file))
 }
 
 fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) -> Result<Trial> {

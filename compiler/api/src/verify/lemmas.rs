@@ -31,7 +31,7 @@ impl<'a> ProofFile<'a> {
         host: &'a dyn Host,
     ) -> Option<Self> {
         let Analysis { sources, file, .. } = &deployment.analysis;
-        let file = &sources.source(*file).name;
+        let file = sources.source(*file).path();
         let exists = !files.load(&proof_path(file)).is_err_and(|error| error.is_not_found());
         let analysis = OnceLock::new();
         exists.then_some(Self { files, host, deployment, file, analysis, note: Once::new() })

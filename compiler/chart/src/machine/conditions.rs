@@ -178,7 +178,7 @@ impl Marker<'_> {
         if condition.origin == Origin::Derived || !self.is_shown(condition) {
             return None;
         }
-        let text = self.sources.text(condition.span);
+        let text = self.sources.quote(condition.span);
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         (!text.is_empty() && text.len() <= TEXT_MAX).then_some(text)
     }

@@ -472,7 +472,7 @@ fn names(
     let ids = lowered.variables(theory, &claim.variables, &candidate.views);
     let named = ids.iter().zip(&candidate.variables).map(|((id, _), variable)| {
         let name = match lowered.translation.patterns.get(id) {
-            Some(pattern) => sources.text(*pattern).to_owned(),
+            Some(pattern) => sources.quote(*pattern),
             None => lowered.translation.hir[*id].name.to_string(),
         };
         if !lowered.translation.locations.contains_key(id) {

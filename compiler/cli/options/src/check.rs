@@ -40,7 +40,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     refuse_without_program(frontend, &[("--from", arguments.from.is_some())])?;
     let mut worst = Answer::Yes;
     for path in &arguments.files {
-        let analysis = evc_driver::analyse_text(&frontend.files(), path)?;
+        let analysis = evc_driver::analyse_file(&frontend.files(), path)?;
         let mut found = evc_driver::check(&analysis);
         found.extend(evc_api::prove::misplaced_word(&analysis));
         let found = Diagnostics::new(&analysis.sources, found);

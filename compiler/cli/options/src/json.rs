@@ -1,6 +1,7 @@
 //! Diagnostics as JSON, for other programs.
 
-use evc_base::{Diagnostic, Label, SourceMap, Span};
+use evc_base::{Diagnostic, Label, Position, SourceMap, Span};
+use evc_driver::rust::respelled;
 use serde_json::{Value, json};
 
 /// One object per line.
@@ -10,6 +11,7 @@ pub(super) fn lines(sources: &SourceMap, diagnostics: &[Diagnostic]) -> String {
 
 /// A diagnostic as a JSON object; lines and columns count from 1.
 fn object(sources: &SourceMap, diagnostic: &Diagnostic) -> Value {
+    let diagnostic = respelled(sources, diagnostic);
     let label = |label: &Label| {
         json!({
             "file": sources.source(label.span.file).name,
@@ -33,12 +35,9 @@ fn object(sources: &SourceMap, diagnostic: &Diagnostic) -> Value {
 }
 
 fn range(sources: &SourceMap, span: Span) -> Value {
-    let source = sources.source(span.file);
-    let place = |offset| {
-        let at = source.position(offset);
-        json!({ "line": at.line, "column": at.column })
-    };
-    json!({ "start": place(span.start), "end": place(span.end) })
+    let object = |at: Position| json!({ "line": at.line, "column": at.column });
+    let place = sources.place(span);
+    json!({ "start": object(place.start), "end": object(place.end) })
 }
 
 #[cfg(test)]

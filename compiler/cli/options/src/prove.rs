@@ -78,7 +78,7 @@ impl Arguments {
 pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let options = [("--json", arguments.json), ("--time", arguments.time.is_some())];
     refuse_without_program(frontend, &options)?;
-    let named = arguments.file.strip_suffix(".proof").map(|stem| format!("{stem}.evml"));
+    let named = evc_driver::specification_of_proof(&frontend.files(), &arguments.file);
     let named = Path::new(named.as_ref().unwrap_or(&arguments.file));
     let file = discovery::specification(&frontend.files(), named)?;
     let file = &file.display().to_string();

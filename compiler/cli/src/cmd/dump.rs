@@ -35,6 +35,10 @@ pub struct Arguments {
 /// Prints the result of a phase, even if the text has errors that only later phases would report.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let analysis = evc_driver::analyse(&evc_driver::Disk, &arguments.file).map_err(environment)?;
+    // A Rust file that cannot be translated has no text whose tokens could be shown.
+    if analysis.sources.source(analysis.file).text.is_empty() && !analysis.is_sound() {
+        return output.report(&analysis.sources, &analysis.diagnostics);
+    }
     match arguments.phase {
         Phase::Tokens => print(&dump::tokens(&analysis)),
         Phase::Ast => print(&dump::ast(&analysis)),

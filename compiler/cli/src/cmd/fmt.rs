@@ -4,6 +4,7 @@ use std::path::Path;
 
 use evc_base::SourceMap;
 use evc_driver::Disk;
+use evc_driver::rust::Address;
 use evc_runtime::encoding::Saved;
 
 use crate::failure::{Failure, Outcome, environment, write};
@@ -22,6 +23,10 @@ pub struct Arguments {
 
 /// Formats all readable files, even if others cannot be read.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
+    if let Some(path) = arguments.files.iter().find(|path| Address::of(path).is_some()) {
+        return Err(environment(format!("expected a file of evml, found the Rust file `{path}`"))
+            .help("leave it out: `evc fmt` does not format the inside of `event_class!`"));
+    }
     let mut failed = false;
     for path in &arguments.files {
         let Saved { text, form } = Disk.open(path).map_err(environment)?;

@@ -7,7 +7,7 @@ use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 
-use evc_driver::{Analysis, LoadError, Memory};
+use evc_driver::{Analysis, LoadError, snapshot};
 use evc_runtime::Datum;
 use evc_runtime::wire::Reader;
 
@@ -25,19 +25,13 @@ pub struct Texts(Vec<(String, String)>);
 impl Texts {
     /// The texts that an analysis has read.
     pub fn of(analysis: &Analysis) -> Self {
-        let files = std::iter::once(&analysis.file).chain(&analysis.included);
-        let sources = files.map(|file| analysis.sources.source(*file));
-        Self(sources.map(|source| (source.name.clone(), source.text.clone())).collect())
+        Self(snapshot::texts(analysis))
     }
 
     /// Analyses them again, without reading a file.
     pub fn analyse(&self) -> Result<Analysis, LoadError> {
-        let mut memory = Memory::default();
-        for (path, text) in &self.0 {
-            memory.insert(path, text);
-        }
         let (path, _) = self.0.first().expect("a specification has a text");
-        evc_driver::analyse(&memory, path)
+        evc_driver::analyse(&snapshot::memory(&self.0), path)
     }
 
     fn words(&self) -> impl Iterator<Item = &str> {

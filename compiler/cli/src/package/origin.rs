@@ -32,7 +32,7 @@ fn texts(analysis: &Analysis) -> Option<String> {
         let source = analysis.sources.source(file);
         let path = source.name.strip_prefix(folder)?;
         let is_file = path != STDIN && !path.contains(char::is_control);
-        is_file.then(|| format!("{TEXT}{} {path}\n", digest(&source.text)))
+        is_file.then(|| format!("{TEXT}{} {path}\n", digest(&source.written().text)))
     };
     analysis.file_ids().map(line).collect()
 }

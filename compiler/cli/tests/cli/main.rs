@@ -24,6 +24,7 @@ mod overwriting;
 mod prove;
 mod repl;
 mod results;
+mod rust_files;
 mod sim;
 mod statuses;
 mod terminals;

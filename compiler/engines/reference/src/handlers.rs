@@ -67,8 +67,8 @@ impl Reference {
             for class in classes.into_iter().filter(|_| !own.is_empty()) {
                 let Some(messages) = triggers(hir, class) else { continue };
                 let process = def.declared_name().to_owned();
-                let class_text = self.program.sources.text(class.span).split_whitespace();
-                let text = class_text.collect::<Vec<_>>().join(" ");
+                let class_text = self.program.sources.quote(class.span);
+                let text = class_text.split_whitespace().collect::<Vec<_>>().join(" ");
                 let handler = Handler { process, class: text, messages, nodes: own.clone() };
                 found.insert((class.span, handler.messages.clone()), handler);
             }

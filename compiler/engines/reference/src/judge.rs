@@ -288,7 +288,7 @@ impl Reference {
     fn stated(&self, claim: Claim) -> Result<&Expr, String> {
         let hir = &self.program.hir;
         match claim {
-            Claim::Property(id) => Err(hir[id].text.body.clone()),
+            Claim::Property(id) => Err(self.spelled(&hir[id].text.body, &hir[id].body)),
             Claim::Definition(id) => Ok(&hir[id].body),
             Claim::Refinement(at) => {
                 let Refinement { spec, steps, .. } = self.refinement(at);
@@ -306,9 +306,16 @@ impl Reference {
     }
 
     fn text(&self, expr: &Expr) -> String {
-        let source = self.program.sources.source(expr.span.file);
-        let text = source.text.get(expr.span.start as usize..expr.span.end as usize);
-        text.unwrap_or_default().split_whitespace().collect::<Vec<_>>().join(" ")
+        self.program.sources.quote(expr.span).split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+
+    /// Returns the `formatted` text of an expression, or its own text if that is inside Rust.
+    fn spelled(&self, formatted: &str, expr: &Expr) -> String {
+        if self.program.sources.is_respelled(expr.span) {
+            self.text(expr)
+        } else {
+            formatted.into()
+        }
     }
 
     fn refinement(&self, at: u32) -> &Refinement {

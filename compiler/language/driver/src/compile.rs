@@ -11,15 +11,31 @@ use evc_syntax::ast::Program;
 
 use crate::include::{self, Included};
 use crate::loader::{LoadError, Loader};
-use crate::proof::Reader;
+use crate::proof::{Reader, specification_of_proof};
+use crate::root::Root;
+use crate::rust::{self, Arguments, Mistake};
 use crate::{dropped, library};
 
-/// Loads, parses and analyses a specification with all that it includes.
+/// Loads, parses and analyses a specification with all that it includes. The path may name a
+/// specification inside a Rust file, as `src/main.rs` and `src/main.rs:lock` do.
 ///
 /// # Errors
 /// If the text cannot be loaded. An included text that cannot be loaded is a diagnostic.
 pub fn analyse(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    analyse_with(loader, path, None, needed)
+    Ok(analyse_root(loader, load(loader, path)?, None, needed))
+}
+
+/// Like [`analyse`], for a call of `event_class!` in the Rust file `name`. The paths of `loader`
+/// are relative to the folder of the package.
+///
+/// # Errors
+/// If the arguments stand for no text of evml.
+pub fn analyse_call(
+    loader: &dyn Loader,
+    name: &str,
+    arguments: &Arguments,
+) -> Result<Analysis, Vec<Mistake>> {
+    Ok(analyse_root(loader, rust::load_call(loader, name, arguments)?, None, needed))
 }
 
 /// Like [`analyse`], with the name and the text of a proof. Its declarations follow `main`, and it
@@ -34,7 +50,7 @@ pub fn analyse_with_proof(
     text: &str,
 ) -> Result<Analysis, LoadError> {
     let proof = Source { name, text };
-    analyse_with(loader, path, Some(proof), needed)
+    Ok(analyse_root(loader, load(loader, path)?, Some(proof), needed))
 }
 
 /// Like [`analyse`], but also for a proof file, which is analysed with the specification beside it.
@@ -43,19 +59,42 @@ pub fn analyse_with_proof(
 ///
 /// # Errors
 /// As [`analyse`], also for the specification of a proof.
-pub fn analyse_text(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    let Some(stem) = path.strip_suffix(".proof") else { return analyse(loader, path) };
+pub fn analyse_file(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
+    let Some(specification) = specification_of_proof(loader, path) else {
+        return analyse(loader, path);
+    };
     let text = loader.load(path)?;
-    let mut analysis = analyse_with_proof(loader, &format!("{stem}.evml"), path, &text)?;
+    let root = load(loader, &specification)?;
+    Ok(analyse_proof(loader, root, Source { name: path, text: &text }))
+}
+
+/// Like [`analyse_file`], but reads every file as evml. An editor needs this, because it takes the
+/// offsets in a text for offsets in the file that it changes.
+///
+/// # Errors
+/// As [`analyse_file`].
+pub fn analyse_text(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
+    let Some(stem) = path.strip_suffix(".proof") else {
+        return Ok(analyse_root(loader, Root::load(loader, path)?, None, needed));
+    };
+    let text = loader.load(path)?;
+    let root = Root::load(loader, &format!("{stem}.evml"))?;
+    Ok(analyse_proof(loader, root, Source { name: path, text: &text }))
+}
+
+/// Analyses a proof with its specification, and makes the proof the own text of the result.
+fn analyse_proof(loader: &dyn Loader, root: Root, proof: Source<'_>) -> Analysis {
+    let text = proof.text;
+    let mut analysis = analyse_root(loader, root, Some(proof), needed);
     let proof = analysis.included.pop().expect("the proof is the last of the included files");
     analysis.included.insert(0, std::mem::replace(&mut analysis.file, proof));
     let parsed = |file: &FileId| evc_syntax::parse(*file, &analysis.sources.source(*file).text).0;
     let included: Vec<Program> = analysis.included.iter().map(parsed).collect();
     analysis.fields = Fields::of(&included);
-    (analysis.program, _) = evc_syntax::parse_including(&analysis.fields, proof, &text);
+    (analysis.program, _) = evc_syntax::parse_including(&analysis.fields, proof, text);
     let Analysis { diagnostics, sources, .. } = &mut analysis;
     diagnostics.retain(|found| found.is_error() || is_proof_warning(sources, found));
-    Ok(analysis)
+    analysis
 }
 
 /// Whether a diagnostic is a warning about the meaning of a proof file. The other warnings are
@@ -70,7 +109,7 @@ pub fn is_proof_warning(sources: &SourceMap, found: &Diagnostic) -> bool {
 /// # Errors
 /// As [`analyse`].
 pub fn analyse_with_whole_library(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    analyse_with(loader, path, None, |first, _, _| library::whole(first))
+    Ok(analyse_root(loader, load(loader, path)?, None, |first, _, _| library::whole(first)))
 }
 
 /// A text that is not loaded.
@@ -83,15 +122,20 @@ fn needed(first: FileId, programs: &[&Program], more: &[&'static str]) -> librar
     library::needed(first, programs.iter().copied(), more)
 }
 
-fn analyse_with(
+fn load(loader: &dyn Loader, path: &str) -> Result<Root, LoadError> {
+    match rust::Address::of(path) {
+        Some(address) => rust::load(loader, address),
+        None => Root::load(loader, path),
+    }
+}
+
+fn analyse_root(
     loader: &dyn Loader,
-    path: &str,
+    root: Root,
     proof: Option<Source<'_>>,
     library: fn(FileId, &[&Program], &[&'static str]) -> library::Part,
-) -> Result<Analysis, LoadError> {
-    let text = loader.load(path)?;
-    let mut sources = SourceMap::new();
-    let file = sources.add(path, text);
+) -> Analysis {
+    let Root { mut sources, file, refusals } = root;
     let first = library::add(&mut sources);
     let (mut program, mut included) = include::parse(loader, &mut sources, file);
     let mut reader =
@@ -122,9 +166,12 @@ fn analyse_with(
     if !diagnostics.iter().any(Diagnostic::is_error) {
         diagnostics.extend(evc_sema::wf::check(&program, &hir));
     }
+    if !refusals.is_empty() {
+        diagnostics = refusals;
+    }
     diagnostics.sort_by_key(|diagnostic| diagnostic.primary.span);
     let Included { files: included, fields, .. } = included;
-    Ok(Analysis { sources, file, included, fields, program, hir, diagnostics })
+    Analysis { sources, file, included, fields, program, hir, diagnostics }
 }
 
 /// All diagnostics of a specification that is checked but not run: those of `analysis` and, if

@@ -5,7 +5,7 @@ use evc_spec::Analysis;
 
 /// The tokens, one per line with its place.
 pub fn tokens(analysis: &Analysis) -> String {
-    evc_syntax::dump_tokens(analysis.file, &analysis.sources.source(analysis.file).text)
+    evc_syntax::dump_tokens(&analysis.sources, analysis.file)
 }
 
 /// The syntax tree.

@@ -19,6 +19,9 @@ const ENDINGS: &[&str] = &[".evml", ".esh", ".eml"];
 /// The spellings of other systems. The message about a missing file does not list them.
 const OTHER_ENDINGS: &[&str] = &[".EVML", ".ESH", ".EML", ".Evml", ".Esh", ".Eml"];
 
+/// The name of a Rust file follows these words, if the file names others but is in no package.
+pub const NO_PACKAGE: &str = "paths are relative to the folder of the package, but no `Cargo.toml` with `[package]` is above";
+
 /// The texts that a specification includes.
 #[derive(Debug, Default)]
 pub struct Included {
@@ -191,8 +194,16 @@ fn find(
     known: &mut BTreeMap<PathBuf, FileId>,
     name: &ast::Name,
 ) -> Result<(FileId, bool), NotIncluded> {
-    let folder = folder(&sources.source(name.span.file).name);
+    let including = sources.source(name.span.file);
     let included = ast::Included::of(&name.text);
+    let folder = match including.embedding() {
+        Some(_) if matches!(included, ast::Included::Standard(_)) => "",
+        Some(embedding) => embedding
+            .folder
+            .as_deref()
+            .ok_or_else(|| NotIncluded::Unreadable(format!("{NO_PACKAGE} `{}`", including.name)))?,
+        None => folder(&including.name),
+    };
     let mut tried = Vec::new();
     for Candidate { path, is_usual } in candidates(folder, &included) {
         let key = normalized(Path::new(&path));
@@ -254,7 +265,7 @@ fn block(name: &str) -> Result<&'static str, NotIncluded> {
 
 /// The folder of a file, with a trailing separator. For a text from standard input it is the
 /// current directory.
-fn folder(path: &str) -> &str {
+pub fn folder(path: &str) -> &str {
     let end = path.rfind(['/', '\\']).map_or(0, |at| at + 1);
     path.get(..end).unwrap_or("")
 }

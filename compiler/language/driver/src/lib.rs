@@ -3,7 +3,8 @@
 //! Start with [`compile`](mod@compile), which calls the phases in order. [`loader`] is the only
 //! module that reads files, [`config`] reads configurations, [`render`] prints diagnostics,
 //! [`report`] gives them to miette, [`dump`] prints the result of each phase, and [`toplevel`]
-//! analyses what a user enters after loading a specification.
+//! analyses what a user enters after loading a specification. [`rust`] translates a specification
+//! inside a Rust file, for the macro and for the commands.
 
 pub mod compile;
 pub mod config;
@@ -18,14 +19,17 @@ pub mod loader;
 mod proof;
 pub mod render;
 pub mod report;
+mod root;
+pub mod rust;
+pub mod snapshot;
 pub mod toplevel;
 
 #[cfg(test)]
 mod tests;
 
 pub use compile::{
-    analyse, analyse_text, analyse_with_proof, analyse_with_whole_library, check, is_proof_warning,
-    warnings_to_run,
+    analyse, analyse_call, analyse_file, analyse_text, analyse_with_proof,
+    analyse_with_whole_library, check, is_proof_warning, warnings_to_run,
 };
 pub use evc_spec::{
     Analysis, FewerPasses, Silent, as_written, constructors, lower, lower_observed, runnable,
@@ -35,3 +39,4 @@ pub use files::Files;
 pub use include::format;
 pub use library::{library_files, library_names};
 pub use loader::{Disk, LoadError, Loader, Memory};
+pub use proof::{proof_path, specification_of_proof};

@@ -9,6 +9,7 @@ use evc_syntax::parts::Part;
 
 use crate::include::Included;
 use crate::loader::Loader;
+use crate::rust::{self, Address, Located};
 
 /// The declarations that each proof may use, whose meaning comes from `evc_prove` and `evc_deduce`.
 const VOCABULARY: &str = include_str!("proof.evml");
@@ -46,6 +47,40 @@ const WEAK_WORDS: &[(&str, &[&str])] = &[
 ];
 
 const SUBSET_WORDS: [&str; 3] = ["is-subset", "subset-has", "subset-size"];
+
+/// Returns the path of the proof of a specification: `ring.proof` for `ring.evml`, and
+/// `main.lock.proof` for `main.rs:lock`.
+pub fn proof_path(specification: &str) -> String {
+    let path = match Address::of(specification) {
+        Some(Address { file, choice: Some(name) }) => {
+            Path::new(file).with_extension(format!("{name}.proof"))
+        }
+        _ => Path::new(specification).with_extension("proof"),
+    };
+    path.display().to_string()
+}
+
+/// Finds the specification whose proof has this path. It returns `None` for any other file.
+pub fn specification_of_proof(loader: &dyn Loader, path: &str) -> Option<String> {
+    let stem = path.strip_suffix(".proof")?;
+    let evml = format!("{stem}.evml");
+    let only = format!("{stem}.rs");
+    let chosen = stem.rsplit_once('.').map(|(stem, name)| format!("{stem}.rs:{name}"));
+    let exists = |path: &str| !loader.load(path).is_err_and(|error| error.is_not_found());
+    for candidate in [only].into_iter().chain(chosen) {
+        let Some(address) = Address::of(&candidate) else { continue };
+        if !exists(address.file) || exists(&evml) {
+            continue;
+        }
+        match rust::locate(loader, address) {
+            Ok(Located::File(_)) => {}
+            Ok(Located::Embedded { path: found, .. }) if found != candidate => {}
+            // The analysis reports what is wrong with the Rust file.
+            Ok(Located::Embedded { .. }) | Err(_) => return Some(candidate),
+        }
+    }
+    Some(evml)
+}
 
 /// A reader of the proof of a specification, and of the proofs that it includes.
 pub(crate) struct Reader<'r> {

@@ -5,6 +5,8 @@ use codespan_reporting::files::{Error, Files};
 use codespan_reporting::term::{self, termcolor};
 use evc_base::{Diagnostic, FileId, Label, Position, Severity, SourceMap};
 
+use crate::rust::respelled;
+
 /// The greatest length of a line of source text that is shown.
 const LINE_BYTES_MAX: usize = 2000;
 
@@ -24,7 +26,8 @@ pub fn render(
     format: Format,
     color: bool,
 ) -> String {
-    diagnostics.iter().map(|diagnostic| one(sources, diagnostic, format, color)).collect()
+    let rendered = |found| one(sources, &respelled(sources, found), format, color);
+    diagnostics.iter().map(rendered).collect()
 }
 
 fn one(sources: &SourceMap, diagnostic: &Diagnostic, format: Format, color: bool) -> String {
@@ -49,7 +52,7 @@ fn human(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {
         Severity::Note => cs::Severity::Note,
     };
     let label = |style, label: &Label| {
-        let range = label.span.start as usize..label.span.end as usize;
+        let range = sources.written_bytes(label.span);
         cs::Label::new(style, label.span.file, range).with_message(&label.text)
     };
     let labels = std::iter::once(label(cs::LabelStyle::Primary, &diagnostic.primary))
@@ -89,7 +92,7 @@ fn human(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {
 
 /// Whether a label begins in a line that would fill the screen.
 fn has_long_line(sources: &SourceMap, label: &cs::Label<FileId>) -> bool {
-    let source = sources.source(label.file_id);
+    let source = sources.source(label.file_id).written();
     let line = source.position(label.range.start as u32).line as usize - 1;
     source.line_bounds(line).is_some_and(|bounds| bounds.len() > LINE_BYTES_MAX)
 }
@@ -110,15 +113,15 @@ where
     }
 
     fn source(&'a self, id: FileId) -> Result<&'a str, Error> {
-        Ok(&self.0.source(id).text)
+        Ok(&self.0.source(id).written().text)
     }
 
     fn line_index(&'a self, id: FileId, byte: usize) -> Result<usize, Error> {
-        Ok(self.0.source(id).position(byte as u32).line as usize - 1)
+        Ok(self.0.source(id).written().position(byte as u32).line as usize - 1)
     }
 
     fn line_range(&'a self, id: FileId, line: usize) -> Result<std::ops::Range<usize>, Error> {
-        let source = self.0.source(id);
+        let source = self.0.source(id).written();
         let bounds = source.line_bounds(line);
         bounds.ok_or(Error::LineTooLarge { given: line, max: source.line_count() - 1 })
     }

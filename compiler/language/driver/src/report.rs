@@ -2,10 +2,11 @@
 
 use std::fmt::Display;
 
-use evc_base::{Diagnostic, Label, Severity, SourceMap};
+use evc_base::{Diagnostic, Label, Severity, SourceMap, Span};
 use miette::{LabeledSpan, NamedSource, SourceCode};
 
 use crate::LoadError;
+use crate::rust::respelled;
 
 /// A diagnostic together with the text that it refers to.
 #[derive(Debug, thiserror::Error)]
@@ -18,7 +19,12 @@ pub struct Finding {
 impl Finding {
     /// A diagnostic about one of these texts.
     pub fn new(diagnostic: Diagnostic, sources: &SourceMap) -> Self {
-        let source = sources.source(diagnostic.primary.span.file);
+        let mut diagnostic = respelled(sources, &diagnostic).into_owned();
+        for label in diagnostic.labels.iter_mut().chain([&mut diagnostic.primary]) {
+            let bytes = sources.written_bytes(label.span);
+            label.span = Span::new(label.span.file, bytes.start as u32, bytes.end as u32);
+        }
+        let source = sources.source(diagnostic.primary.span.file).written();
         let text = NamedSource::new(&source.name, source.text.clone());
         Self { diagnostic, text }
     }

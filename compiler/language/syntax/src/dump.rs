@@ -14,14 +14,13 @@ use crate::{contextual, lexer};
 const WIDTH: usize = 100;
 
 /// The tokens, one per line: `line:column`, kind, text.
-pub fn dump_tokens(file: FileId, text: &str) -> String {
-    let mut sources = SourceMap::new();
-    let source = sources.add("", text);
+pub fn dump_tokens(sources: &SourceMap, file: FileId) -> String {
+    let text = &sources.source(file).text;
     let mut out = String::new();
     let (mut tokens, _) = lexer::lex(file, text, 0);
     contextual::reserve(text, &mut tokens);
     for (start, token, end) in tokens {
-        let span = Span::new(source, start, end);
+        let span = Span::new(file, start, end);
         let position = sources.position(span);
         let sort = token.kind(sources.text(span));
         let slice = sources.text(span).replace('\n', "\\n");

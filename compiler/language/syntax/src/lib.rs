@@ -44,3 +44,4 @@ pub use parser::{
 };
 pub use printer::{Fragments, format, format_including, print};
 pub use reading::{Fields, tight_cons};
+pub use relaxed::signs_of_numbers;

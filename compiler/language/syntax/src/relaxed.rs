@@ -71,6 +71,14 @@ pub(crate) fn join_signs<'s>(text: &'s str, tokens: &mut Vec<Spanned<'s>>) {
     *tokens = joined;
 }
 
+/// Finds the offsets of the minus signs that begin a number, as in `f (-1)` but not in `n -1`.
+pub fn signs_of_numbers(text: &str) -> BTreeSet<u32> {
+    let (mut tokens, _) = lex(FileId(0), text, 0);
+    join_signs(text, &mut tokens);
+    tokens.retain(|(_, token, _)| matches!(token, Token::Int(number) if number.starts_with('-')));
+    tokens.into_iter().map(|(start, ..)| start).collect()
+}
+
 /// Whether a minus sign after some tokens is an operator.
 pub(crate) fn ends_operand(tokens: &[Spanned<'_>]) -> bool {
     let Some(((_, last, _), before)) = tokens.split_last() else { return false };

@@ -1,6 +1,7 @@
 //! What the macro expands to compiles and runs.
 
 mod forms;
+mod spellings;
 
 use evc_runtime::{Effects, Fixed, Function, Loc, Process, Schema, Value};
 

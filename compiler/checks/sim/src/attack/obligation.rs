@@ -134,14 +134,16 @@ impl Target {
         let (_, plain) = install(&[])?;
         let (program, _) = install(&observed.collect::<Vec<_>>())?;
         let texts =
-            automaton.observed.iter().map(|observed| analysis.sources.text(observed.class.span));
+            automaton.observed.iter().map(|observed| analysis.sources.quote(observed.class.span));
         Ok(Self {
             schema: program.schema(),
             program,
             plain: plain.into_iter().collect(),
             has_faults: false,
             declared: declared.len(),
-            classes: texts.map(|text| text.trim_end_matches("'base").to_owned()).collect(),
+            classes: texts
+                .map(|text| text.trim_end_matches("'base").trim_end_matches("::base").to_owned())
+                .collect(),
             headers: reference.observed_headers(claim),
             external: deployment.config.external().collect(),
             remembered: deployment.remembered(),

@@ -44,7 +44,7 @@ impl<'a> Confirmation<'a> {
                 vec![runnable(deploy(analysis.clone(), config, overrides, output)?, system)?]
             }
             None => {
-                let file = Path::new(&analysis.sources.source(analysis.file).name);
+                let file = Path::new(analysis.sources.source(analysis.file).path());
                 // A file that does not fit may be for another specification, or for another
                 // version.
                 let fitting = |config: PathBuf| {

@@ -33,9 +33,11 @@ pub struct Search<'s> {
     words: &'s [String],
     /// The overrides that stand before that command.
     overrides: Vec<Override>,
-    /// The files that it reads: the specification, the configuration, the included files, and the
-    /// network file.
+    /// The files that it reads: the specification, the configuration, the included files, the
+    /// manifest of a Rust file, and the network file.
     files: Vec<PathBuf>,
+    /// This suffix of its path, such as `:lock`, chooses the specification in a Rust file.
+    choice: String,
     /// Whether it reads a network file.
     has_network: bool,
     /// The seconds after which it stops by itself.
@@ -52,10 +54,21 @@ impl<'s> Search<'s> {
     ) -> Outcome<Self> {
         let mut files: Vec<PathBuf> = deployment.analysis.files().map(PathBuf::from).collect();
         files.insert(1, config.to_owned());
+        files.extend(evc_driver::rust::manifest(&deployment.analysis).map(PathBuf::from));
+        let source = deployment.analysis.sources.source(deployment.analysis.file);
+        let choice = source.path().strip_prefix(&source.name).expect("the file comes first").into();
         let name = format!("{}-search", label(&deployment.name()));
         let overrides = deployment.configuration.overrides.clone();
-        let mut search =
-            Self { name, parts, words, overrides, files, has_network: false, seconds: None };
+        let mut search = Self {
+            name,
+            parts,
+            words,
+            overrides,
+            files,
+            choice,
+            has_network: false,
+            seconds: None,
+        };
         let line = search.arguments(&search.files).into_iter().chain([format!("--part=0/{parts}")]);
         let command = Command::try_parse_from(line).map_err(|error| {
             let text = error.to_string();
@@ -88,7 +101,8 @@ impl<'s> Search<'s> {
             panic!("a search has a command, a specification and a configuration");
         };
         let config = format!("--config={}", config.display());
-        let mut arguments = vec![command.clone(), specification.display().to_string(), config];
+        let specification = format!("{}{}", specification.display(), self.choice);
+        let mut arguments = vec![command.clone(), specification, config];
         let with = |Override { name, value }: &Override| format!("--with={name}={value}");
         arguments.extend(self.overrides.iter().map(with));
         let network = paths.last().filter(|_| self.has_network);

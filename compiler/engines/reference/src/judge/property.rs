@@ -424,7 +424,8 @@ impl Judge<'_> {
     fn input(&self, applied: &Applied, at: usize, value: &Meaning) -> Option<Sighting> {
         let (with, _) = applied.with.as_ref()?;
         let text = &applied.property.text;
-        let name = if text.input.is_empty() { &text.with } else { &text.input };
+        let class = self.reference.spelled(&text.with, &with.class);
+        let name = if text.input.is_empty() { &class } else { &text.input };
         Some(self.sighting(at, name, value, &with.class))
     }
 

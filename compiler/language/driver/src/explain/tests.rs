@@ -47,6 +47,13 @@ fn found_in_specification(text: &str, files: &[(&str, &str)]) -> Vec<Code> {
     found.into_iter().map(|finding| finding.code).collect()
 }
 
+/// Lists the codes of all diagnostics of a Rust file.
+fn found_in_rust(text: &str) -> Vec<Code> {
+    let texts: Memory = [("main.rs", text)].into_iter().collect();
+    let analysis = analyse(&texts, "main.rs").expect("the text is there");
+    analysis.diagnostics.into_iter().map(|finding| finding.code).collect()
+}
+
 /// The codes of all diagnostics of a configuration. The info string `fence` begins with the
 /// extension of its name.
 fn found_in_configuration(fence: &str, analysis: &Analysis, text: &str) -> Vec<Code> {
@@ -74,6 +81,9 @@ fn found(code: Code, page: &'static str) -> Option<(Vec<Code>, Vec<Code>)> {
             // The corrected text need not be runnable.
             let right = analysed(right, &files).diagnostics;
             Some((checked(wrong), right.into_iter().map(|finding| finding.code).collect()))
+        }
+        [("rs wrong", wrong), ("rs right", right)] => {
+            Some((found_in_rust(wrong), found_in_rust(right)))
         }
         [
             ("evml specification", specification),

@@ -2,11 +2,13 @@
 
 use expect_test::expect;
 
-use super::{FILE, errors, expr_errors};
+use super::{errors, expr_errors};
 use crate::dump_tokens;
 
 pub(super) fn tokens(text: &str) -> String {
-    dump_tokens(FILE, text)
+    let mut sources = evc_base::SourceMap::new();
+    let file = sources.add("", text);
+    dump_tokens(&sources, file)
 }
 
 #[test]

@@ -179,3 +179,15 @@ fn classes_produce_their_values() {
     let offers: Vec<_> = offers.drain().map(|offer| (offer.delay_ms, offer.msg)).collect();
     assert_eq!(offers, [(10, Msg::Rest(5))]);
 }
+
+/// Data folders contain a digest of the translated text. These digests are those of version 0.1.2.
+#[test]
+fn the_translation_keeps_the_digests_of_stored_states() {
+    let [node, client] = ["n", "c"].map(Loc::new);
+    let process = expressions::at(&Fixed::new(expressions::Params { client }), node);
+    let storage = process.expect("nothing faults").expect("it runs everywhere").storage();
+    assert_eq!(storage.behaviour, 0xc0df2d7806cbac53fb5f284fba593bda);
+    let process = classes::at(&Fixed::new(classes::Params { node, client }), node);
+    let storage = process.expect("nothing faults").expect("it runs at the node").storage();
+    assert_eq!(storage.behaviour, 0xacc1d39df82a2cdd60d8027ceebe4adf);
+}

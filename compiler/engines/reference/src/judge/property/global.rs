@@ -266,7 +266,7 @@ impl Judge<'_> {
 
     /// The nodes of an invariant: the honest ones after its `@`, or else all that have its class.
     fn nodes_of(&self, property: &Property, class: &Part) -> Decided<BTreeSet<Loc>> {
-        let name = &property.text.class;
+        let name = self.reference.spelled(&property.text.class, &property.class);
         let mut placement = self.reference.placement(class, self.run.nodes())?;
         placement.retain(|_, presence| *presence != Presence::Absent);
         let nodes: BTreeSet<Loc> = match &property.nodes {

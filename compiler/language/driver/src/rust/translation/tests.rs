@@ -1,17 +1,18 @@
 //! Tests.
 
-use evc_base::Position;
-use proc_macro2::TokenStream;
+use std::collections::BTreeSet;
 
-use super::Inline;
+use evc_base::{Embedding, Position};
+
+use crate::rust::lexer::lex;
 
 fn read(rust: &str) -> Result<String, Vec<String>> {
-    let tokens: TokenStream = rust.parse().unwrap();
-    let read = Inline::read(tokens, |_| Position { line: 1, column: 1 });
-    read.map(|inline| inline.text)
-        .map_err(|errors| errors.into_iter().map(|error| error.to_string()).collect())
+    let mut embedding = Embedding::new(String::new(), None, Position { line: 1, column: 1 });
+    let text = super::of_tokens(&lex(rust).unwrap(), BTreeSet::new(), &mut embedding);
+    text.map_err(|all| all.into_iter().map(|it| format!("{}: {}", it.message, it.help)).collect())
 }
 
+/// Data folders contain a digest of these words, so a row of this test must never change.
 #[test]
 fn tokens_keep_their_meaning() {
     for (rust, evml) in [
@@ -31,7 +32,15 @@ fn tokens_keep_their_meaning() {
         ("bag_map _ my_map", "bag-map _ my_map"),
         (r##""a\"b\\\n\u{7}ü" r#"`"#"##, r#""a\"b\\\n\u0007ü" "\`""#),
         (r##"tok!("a b") tok ! ("c") evml!(r"/\")"##, r"`a b` `c` /\"),
-        ("/// one\n/// two *) (*\nlet", "(** one  two * ) ( * *) let"),
+        ("/// one\n/// two *) (*\nlet", "(** one\n two * ) ( * *)\nlet"),
+        ("n -1 (n)-1 op -1 s.type-1 - 1", "n - 1 ( n ) - 1 op - 1 s.type - 1 - 1"),
+        ("f (-1) * -2 [0;-3] =-4", "f ( -1 ) * -2 [ 0 ;-3 ] =- 4"),
+        ("~1 ~1.[] ~1.5 ~9223372036854775808", "~ 1 ~ 1. [ ] ~1.5 ~9223372036854775808"),
+        ("[ set ] S : Int [ map ]", "[set] S : Int [ map ]"),
+        ("include a-b-2 where x = a-b", "include a-b-2 where x = a - b"),
+        ("refines a-b with; refines a-b", "refines a-b with ; refines a - b"),
+        ("s.include a-b", "s.include a - b"),
+        ("x:'a m :: base op + ::Int", "x : 'a m::base op + ::Int"),
     ] {
         assert_eq!(read(rust).as_deref(), Ok(evml), "{rust}");
     }
@@ -50,6 +59,7 @@ fn what_evml_does_not_have_is_refused_all_at_once() {
         ("_x", "begin with a letter"),
         ("r#type", "write `type`"),
         ("(* a comment *)", "`// …`"),
+        ("/*! inner */", "`// …`"),
         ("tok!(a)", "expected a string"),
         ("tok!(\"\")", "expected a string"),
     ] {
@@ -62,7 +72,5 @@ fn what_evml_does_not_have_is_refused_all_at_once() {
 /// Tokens stand on the lines that they have in the Rust file.
 #[test]
 fn lines_are_those_of_the_rust_file() {
-    let tokens: TokenStream = "specification s main x".parse().unwrap();
-    let read = Inline::read(tokens, |_| Position { line: 3, column: 1 }).unwrap();
-    assert_eq!(read.text, "\n\nspecification s main x");
+    assert_eq!(read("\n\n  specification s\n  main x").unwrap(), "\n\nspecification s\nmain x");
 }

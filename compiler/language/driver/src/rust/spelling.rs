@@ -4,12 +4,17 @@
 //! inside Rust has `m::base` for `m'base`, `bag_map` for `bag-map` and `fn x => e` for `\x. e`. The
 //! first and the last are evml too; findings use the other spelling, and are translated here.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use evc_base::{Diagnostic, SourceMap, Span, codes};
+
+use crate::library::{library_files, library_names};
+
 /// The names with a hyphen that every program may use, by what they are called in Rust.
 static HYPHENATED: LazyLock<BTreeMap<String, &'static str>> = LazyLock::new(|| {
-    let names = evc_driver::library_names().chain(["l-before"]);
+    let names = library_names().chain(["l-before"]);
     names.filter(|name| name.contains('-')).map(|name| (name.replace('-', "_"), name)).collect()
 });
 
@@ -22,13 +27,35 @@ pub fn to_evml(name: &str) -> &str {
 /// collections do not: they are newer than the macro, and a message that a program has called
 /// `set_map` must keep its header.
 pub fn is_always_hyphenated(name: &str) -> bool {
-    let files = evc_driver::library_files().iter();
+    let files = library_files().iter();
     let mut newer = files.filter(|(file, _)| *file == "collection.evml");
     !newer.any(|(_, text)| text.contains(&format!("\nlet {name} ")))
 }
 
+/// Words a diagnostic in the spelling of the file that it is about.
+pub fn respelled<'d>(sources: &SourceMap, found: &'d Diagnostic) -> Cow<'d, Diagnostic> {
+    if !super::IS_SUPPORTED || !sources.is_respelled(found.primary.span) {
+        return Cow::Borrowed(found);
+    }
+    let mut found = found.clone();
+    let name = sources.text(found.primary.span);
+    if found.code == codes::UNKNOWN_NAME && HYPHENATED.contains_key(name) {
+        found.help = Some(format!("inside the macro, this function needs `import {name}`"));
+    }
+    let labels = found.labels.iter_mut().chain([&mut found.primary]).map(|label| &mut label.text);
+    for words in labels.chain([&mut found.message]).chain(&mut found.notes).chain(&mut found.help) {
+        *words = to_rust(words);
+    }
+    Cow::Owned(found)
+}
+
+/// Like [`respelled`], for a remark about a span.
+pub fn respelled_remark(sources: &SourceMap, span: Span, remark: &str) -> String {
+    if super::IS_SUPPORTED && sources.is_respelled(span) { to_rust(remark) } else { remark.into() }
+}
+
 /// The text of a finding, with the code between backticks translated to Rust's spelling.
-pub fn to_rust(words: &str) -> String {
+fn to_rust(words: &str) -> String {
     let words = quoted(words, "`` `", "` ``", ["`tok!(\"", "\")`"]);
     let words = quoted(&words, ", ``", "``", [", evml!(\"``", "``\")"]);
     let parts = words.split('`').enumerate();
@@ -63,6 +90,9 @@ fn code(evml: &str) -> String {
         } else if let Some((pattern, body)) = lambda.filter(|(pattern, _)| is_pattern(pattern)) {
             rust.extend(["fn ", pattern, " =>"]);
             Some(body)
+        } else if let Some(sign) = [r"/\", r"\/"].iter().find(|sign| rest.starts_with(**sign)) {
+            rust.extend(["evml!(r\"", sign, "\")"]);
+            rest.strip_prefix(sign)
         } else {
             rust.push(first);
             rest.get(first.len_utf8()..)

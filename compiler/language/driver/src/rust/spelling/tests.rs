@@ -20,7 +20,10 @@ fn hints_can_be_written_in_rust() {
         (r"write `\x. \(a, b). x`", "write `fn x => fn (a, b) => x`"),
         ("as in ``output m, ``other`` : T``", "as in ``output m, evml!(\"``other``\") : T``"),
         ("a token is written `` `a` ``", "a token is written `tok!(\"a\")`"),
-        (r"the proposition `p \/ q. r /\ s`", r"the proposition `p \/ q. r /\ s`"),
+        (
+            r"the proposition `p \/ q. r /\ s`",
+            r#"the proposition `p evml!(r"\/") q. r evml!(r"/\") s`"#,
+        ),
     ];
     for (evml, rust) in translated {
         assert_eq!(to_rust(evml), rust);
