@@ -9,5 +9,6 @@ mod determinism;
 mod goldens;
 mod language;
 mod library;
+mod rust_files;
 mod specs;
 mod spelling;

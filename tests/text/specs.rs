@@ -40,7 +40,7 @@ fn literature() -> Vec<PathBuf> {
 }
 
 /// All specifications: those from the literature, and those of the examples.
-fn specifications() -> Vec<PathBuf> {
+pub fn specifications() -> Vec<PathBuf> {
     let examples = std::fs::read_dir(root().join("examples")).expect("there are examples");
     let mut folders: Vec<_> = examples
         .map(|entry| entry.expect("an entry").path())

@@ -5,10 +5,11 @@
 //! and the stored bytes of the interpreter. Only updates in place may change the order of faults.
 
 use std::fmt::Debug;
+use std::path::Path;
 
 use evc_base::Diagnostic;
 use evc_driver::render::{Format, render};
-use evc_driver::{Analysis, Memory};
+use evc_driver::{Analysis, Disk, Memory};
 use evc_interp::{Memoized, Messages, Program};
 use evc_ir::System;
 use evc_reference::{Reference, ReferenceProcess};
@@ -33,7 +34,7 @@ const STATE_MAX: usize = 70;
 const MESSAGE_MAX: usize = 20;
 
 /// The name of each specification's file in faults.
-pub const FILE: &str = "random.evml";
+const FILE: &str = "random.evml";
 
 /// The name of generated Rust in failures.
 const RUST: &str = "Rust";
@@ -79,7 +80,16 @@ pub fn refused(analysis: &Analysis, found: &[Diagnostic]) -> Failure {
 
 impl Subject {
     pub fn new(text: &str) -> Result<Self, Failure> {
-        let analysis = analyse(text);
+        Self::lowered(analyse(text))
+    }
+
+    /// Reads the specification of the call of `event_class!` in a file.
+    pub fn of_rust_file(file: &Path) -> Result<Self, Failure> {
+        let analysis = evc_driver::analyse(&Disk, &file.display().to_string());
+        Self::lowered(analysis.expect("the campaign has written the file"))
+    }
+
+    fn lowered(analysis: Analysis) -> Result<Self, Failure> {
         let system = evc_driver::lower(&analysis).map_err(|found| refused(&analysis, &found))?;
         Ok(Self { analysis, system })
     }

@@ -6,9 +6,9 @@ use std::process::Command;
 
 use evc_fixtures::injection::instrumented;
 
-use crate::comparison::{FILE, Subject, refused};
+use crate::comparison::{Subject, refused};
 use crate::verdict::{Failure, Verdict, caught};
-use crate::worker::{self, stem};
+use crate::worker::{self, MACRO_PERIOD, stem};
 
 /// The options of rustc: the fastest build, in which an overflow panics.
 const OPTIONS: [&str; 9] = [
@@ -23,9 +23,6 @@ const OPTIONS: [&str; 9] = [
     "-Coverflow-checks=on",
     "-Ccodegen-units=1",
 ];
-
-/// The distance between the seeds whose modules `event_class!` makes. They get no injected faults.
-const MACRO_PERIOD: u64 = 7;
 
 /// The compiled libraries that a worker links, as cargo has built them for the campaign itself.
 #[derive(Clone, Debug)]
@@ -42,6 +39,8 @@ pub struct Libraries {
 
 /// The verdicts on the generated Rust of some files in `folder`.
 pub fn verdicts(libraries: &Libraries, folder: &Path, files: &[PathBuf]) -> Vec<Verdict> {
+    // A command finds the files of the macro from the folder of this manifest.
+    std::fs::write(folder.join("Cargo.toml"), "[package]\n").expect("the folder is writable");
     let mut verdicts = BTreeMap::new();
     let mut left = Vec::new();
     for file in files {
@@ -57,8 +56,7 @@ pub fn verdicts(libraries: &Libraries, folder: &Path, files: &[PathBuf]) -> Vec<
 /// Writes the module of a specification beside its file.
 fn generate(file: &Path) -> Result<(), Failure> {
     let text = std::fs::read_to_string(file).expect("the campaign has written the file");
-    let is_macro = worker::seed(&text) % MACRO_PERIOD == 1;
-    let module = if is_macro { macro_call(file) } else { printed(&text)? };
+    let module = if worker::uses_macro(&text) { macro_call(file, &text) } else { printed(&text)? };
     std::fs::write(file.with_extension("rs"), module).expect("the folder is writable");
     Ok(())
 }
@@ -75,12 +73,13 @@ fn printed(text: &str) -> Result<String, Failure> {
     Ok(instrumented(&generate(&system)?.in_place(|_| written.clone()).module()))
 }
 
-/// A call of the macro on a copy of a file, which has the name that the other engines cite.
-fn macro_call(file: &Path) -> String {
-    let folder = file.with_extension("");
-    std::fs::create_dir_all(&folder).expect("the folder is writable");
-    std::fs::copy(file, folder.join(FILE)).expect("the folder is writable");
-    format!("evc_macros::event_class!(file = \"{}/{FILE}\");\n", stem(file))
+/// Writes a call of the macro. Every third one names the file, and the others have its tokens.
+fn macro_call(file: &Path, text: &str) -> String {
+    if (worker::seed(text) / MACRO_PERIOD) % 3 == 2 {
+        format!("evc_macros::event_class!(file = \"{}.evml\");\n", stem(file))
+    } else {
+        evc_random::macro_call(text)
+    }
 }
 
 /// Compiles and runs some modules. Those that rustc refuses fail, and the others are tried again.

@@ -14,6 +14,9 @@ pub const WORK: &str = "work";
 /// A batch takes a few seconds.
 const LIMITED: &str = r#"ulimit -t 120 && exec "$@""#;
 
+/// The distance between the seeds whose modules `event_class!` makes. They get no injected faults.
+pub const MACRO_PERIOD: u64 = 7;
+
 /// The main function of a worker. A worker for generated Rust has an installer for each file, by
 /// the file's name without its ending.
 ///
@@ -28,7 +31,15 @@ pub fn work(installers: Option<&[(&str, Installer)]>) {
                 let own = all.iter().find(|(name, _)| *name == stem(&file));
                 own.expect("the worker has a module for each file").1
             });
-            let verdict = caught(|| Subject::new(&text)?.compare(seed(&text), installer));
+            // The other engines then read the Rust file as a command does.
+            let subject = || {
+                if installer.is_some() && uses_macro(&text) {
+                    Subject::of_rust_file(&file.with_extension("rs"))
+                } else {
+                    Subject::new(&text)
+                }
+            };
+            let verdict = caught(|| subject()?.compare(seed(&text), installer));
             println!("{}", to_line(&verdict));
         }
     });
@@ -48,6 +59,11 @@ pub fn heading(seed: u64) -> String {
 pub fn seed(text: &str) -> u64 {
     let seed = text.strip_prefix("(* seed ").and_then(|rest| rest.split(' ').next());
     seed.map_or(0, |seed| seed.parse().expect("a seed is a number"))
+}
+
+/// Whether `event_class!` makes the module of a text.
+pub fn uses_macro(text: &str) -> bool {
+    seed(text) % MACRO_PERIOD == 1
 }
 
 /// The verdicts of a worker on some files. If it dies, its current file fails, and a new worker

@@ -15,6 +15,7 @@ mod proofs;
 mod protocols;
 mod relays;
 mod renaming;
+mod rust;
 mod signatures;
 mod specifications;
 #[cfg(test)]
@@ -38,6 +39,7 @@ pub use protocols::restarting::restarting;
 pub use protocols::{Protocol, protocol, reducible, stateful};
 pub use relays::{Placement, Relays, relays};
 pub use renaming::renamed;
+pub use rust::macro_call;
 pub use specifications::{
     Size, Spelling, near_copies, specification, specification_in, specification_of, substitutions,
     threading,
