@@ -86,6 +86,20 @@ pub struct Node {
 }
 
 impl Node {
+    /// Handles an event, and takes its changes back if it faults.
+    fn atomically(
+        &mut self, handle: impl std::ops::FnOnce(&mut Self) -> Result<(), Fault>,
+    ) -> Result<(), Fault> {
+        let before = self.pair.high;
+        let done = handle(self);
+        if done.is_err() {
+            self.pair.high = before;
+        }
+        done
+    }
+}
+
+impl Node {
     /// The state `Count`.
     pub fn state_of_count(&self) -> &i64 {
         &self.count
@@ -145,14 +159,12 @@ impl Node {
         if x == 5 {
             self.names = Vec::from([x, num::add(x, 1, site(14, 59))?]);
         } else {
-            self.names = Vec::<i64>::new();
+            self.names = Vec::new();
         }
         Ok(())
     }
 
     fn set(&mut self, a: i64, b: i64, fx: &mut Effects<Msg>) -> Result<(), Fault> {
-        let low = self.pair.low;
-        let high = self.pair.high;
         let Swap { left, right } = self.swap;
         let twice = num::multiply(a, 2, site(24, 44))?;
         let total = num::add(twice, b, site(24, 53))?;
@@ -160,9 +172,8 @@ impl Node {
             fx.send(self.loc, Msg::Sum(a, b, total));
         }
         let number = num::divide(a, b, site(18, 44))?;
-        (self.pair.low, self.pair.high) = (
-            num::subtract(b, a, site(15, 69))?, num::add(high, low, site(15, 76))?,
-        );
+        self.pair.high = num::add(self.pair.high, self.pair.low, site(15, 76))?;
+        self.pair.low = num::subtract(b, a, site(15, 69))?;
         if a == b {
             self.second = Second { x: number, y: b };
         }
@@ -173,9 +184,9 @@ impl Node {
 
     fn ask(&mut self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
         let Second { x, y } = self.second;
-        let low = self.pair.low;
-        let high = self.pair.high;
-        fx.send_after(num::delay(low, site(22, 65))?, self.loc, Msg::Sum(high, x, y));
+        fx.send_after(
+            num::delay(self.pair.low, site(22, 65))?, self.loc, Msg::Sum(self.pair.high, x, y),
+        );
         let Swap { left, right } = self.swap;
         if left >= right && left != self.told {
             fx.send(self.loc, Msg::Sum(left, right, self.told));
@@ -198,7 +209,7 @@ impl Process for Node {
                 }
                 done
             }
-            Msg::Set(a, b) => self.set(a, b, fx),
+            Msg::Set(a, b) => self.atomically(|this| this.set(a, b, fx)),
             Msg::Ask => self.ask(fx),
             Msg::Boot | Msg::Sum(..) => Ok(()),
         }

@@ -4,6 +4,7 @@
 
 use evc_base::SourceMap;
 use evc_driver::Analysis;
+use evc_driver::render::{Format, render};
 use evc_ir::System;
 use expect_test::{expect, expect_file};
 
@@ -240,4 +241,42 @@ fn a_function_tests_its_signer_unless_all_calls_pass_the_own_location() {
     };
     assert!(!tests_signer("slf"));
     assert!(tests_signer("other"));
+}
+
+/// Returns the notes of `evc build` about the copies in a module.
+fn copy_notes(analysis: &Analysis) -> String {
+    let system = evc_driver::lower(analysis).unwrap_or_else(|found| panic!("{found:#?}"));
+    let rust = evc_codegen::generate(&system, &analysis.sources).expect("it becomes Rust");
+    let module = rust.in_place(|usual| evc_driver::as_written(analysis, usual)).noted_module();
+    render(&analysis.sources, &module.copies, Format::Human, false)
+}
+
+#[test]
+fn the_explanation_of_a_copy_shows_a_text_with_the_note_and_one_without() {
+    let page = evc_driver::explain::page("EV0323").expect("the code exists");
+    let texts = page.split("```").skip(1).step_by(2);
+    let texts = texts.map(|block| block.split_once('\n').expect("a fence ends its line").1);
+    let notes: Vec<_> = texts.map(|text| copy_notes(&lowered("journal.evml", text).0)).collect();
+    let [wrong, right] = &notes[..] else { panic!("the page has two texts") };
+    expect![[r#"
+        note[EV0323]: each event that gets here copies a whole list or bag of `Journal`
+          ┌─ journal.evml:9:18
+          │
+        9 │     let longer = entries ++ [n]
+          │                  ^^^^^^^^^^^^^^ this needs a second version beside the stored one
+          │
+          = help: compute what you need of the old collection first, and build a new version only in the branch that stores it where the old one was
+
+    "#]].assert_eq(wrong);
+    assert_eq!(right, "");
+}
+
+#[test]
+#[ignore = "slow"]
+fn the_protocols_of_the_papers_copy_no_collection() {
+    for name in ["leader-ring", "two-thirds", "paxos", "aneris"] {
+        let path = format!("{}/../examples/{name}/{name}.evml", env!("CARGO_MANIFEST_DIR"));
+        let analysis = evc_driver::analyse(&evc_driver::Disk, &path).expect("the example exists");
+        assert_eq!(copy_notes(&analysis), "", "{name}");
+    }
 }

@@ -176,6 +176,7 @@ const OUTSIDE: &[Code] = &[
     codes::FIRST_EVENT_PAST,
     codes::UPGRADE_REFUSED,
     codes::DROPPED_STATE,
+    codes::COPIED_COLLECTION,
 ];
 
 #[test]

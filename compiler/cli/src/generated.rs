@@ -28,9 +28,14 @@ pub fn with<T>(
 ) -> Outcome<T> {
     let sources = &deployment.analysis.sources;
     let file = &sources.source(deployment.analysis.file).name;
-    let rust = rust(system, &deployment.analysis)?;
-    let modules =
-        Modules { system, rust: &rust, old: None, variant: Variant::Default, is_release: false };
+    let module = rust(system, &deployment.analysis)?.module();
+    let modules = Modules {
+        system,
+        module: &module,
+        old: None,
+        variant: Variant::Default,
+        is_release: false,
+    };
     let package = package(&modules, file, None, deployment.config.tls.is_some())?;
     let Compiled { program: binary, lock } = package.compile()?;
     let config = package.configuration(deployment, deployment.config.file.as_ref())?;
@@ -71,8 +76,8 @@ pub const PACKAGES: &str = "target/evc";
 pub struct Modules<'m> {
     /// The one that it runs.
     pub system: &'m System,
-    /// The system as Rust.
-    pub rust: &'m Rust<'m>,
+    /// The text of its module.
+    pub module: &'m str,
     /// The version that it takes over from, in both forms.
     pub old: Option<(&'m System, &'m Rust<'m>)>,
     /// The variant that they are for.
@@ -89,7 +94,7 @@ pub fn package(
     out: Option<&Path>,
     tls: bool,
 ) -> Outcome<Package> {
-    let Modules { system, rust, old, variant, is_release } = *modules;
+    let Modules { system, module, old, variant, is_release } = *modules;
     let name = variant.program(&package::name(file, &system.name));
     let folder = out.map_or_else(|| Path::new(PACKAGES).join(&name), Path::to_owned);
     refuse_foreign(&folder)?;
@@ -120,7 +125,7 @@ pub fn package(
         ("Cargo.toml", format!("{GENERATED} from `{origin}`.\n{manifest}")),
         ("Cargo.lock", package::lock(&name)),
         ("src/main.rs", main),
-        ("src/spec.rs", rust.module()),
+        ("src/spec.rs", module.to_owned()),
     ];
     let old = old.map(|(_, rust)| ("src/old.rs", rust.module()));
     let files = files.into_iter().chain(old).map(|(path, text)| (path.to_owned(), text));

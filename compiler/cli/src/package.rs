@@ -16,7 +16,7 @@ use evc_driver::rust::Address;
 pub use compile::{compile, has_cargo};
 pub use files::Files;
 pub use lock::lock;
-pub use origin::module;
+pub use origin::with_origin;
 pub use project::fit;
 pub use runtime::runtime;
 pub use watch::cargo_instructions;

@@ -100,6 +100,7 @@ codes! {
     HIDDEN_CONSTRUCTOR = 320, "a variable that hides a constructor";
     DROPPED_STATE = 321, "a process whose state is not kept";
     BAD_VOLATILE = 322, "a `volatile` that cannot apply";
+    COPIED_COLLECTION = 323, "an event that copies a whole list or bag of the state";
     // 0400-0499: configurations and values from outside
     CONFIG_SYNTAX = 401, "a malformed configuration";
     UNKNOWN_LOCATION = 402, "an unknown location in a configuration";

@@ -97,7 +97,7 @@ impl Diagnostic {
         Self { severity: Severity::Warning, ..self }
     }
 
-    /// An answer to what the text asks at a place.
+    /// A note, which is neither an error nor a warning, such as the answer to what the text asks.
     pub fn answer(code: Code, span: Span, message: impl Into<String>) -> Self {
         Self { severity: Severity::Note, ..Self::error(code, span, message) }
     }

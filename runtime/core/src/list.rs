@@ -6,8 +6,11 @@ use crate::fault::{Fault, Site};
 use crate::function::Function;
 use crate::sum::Sum;
 
+mod old_ends;
 #[cfg(test)]
 mod tests;
+
+pub use old_ends::OldEnds;
 
 /// `head . tail`
 pub fn cons<T>(head: T, mut tail: Vec<T>) -> Vec<T> {
@@ -30,6 +33,26 @@ where
     }
     a.extend(b);
     a
+}
+
+/// The first elements of a list: `take(2, &[7, 8, 9])` is `[7, 8]`.
+pub fn take<T>(count: i64, list: &[T]) -> &[T] {
+    list.split_at(old_ends::cut_position(count, list)).0
+}
+
+/// A list without its first elements: `drop(2, &[7, 8, 9])` is `[9]`.
+pub fn drop<T>(count: i64, list: &[T]) -> &[T] {
+    list.split_at(old_ends::cut_position(count, list)).1
+}
+
+/// Does what [`take`] does, in place.
+pub fn keep_first<T>(count: i64, list: &mut Vec<T>) {
+    list.truncate(old_ends::cut_position(count, list));
+}
+
+/// Does what [`drop`] does, in place. The other elements move to the front.
+pub fn remove_first<T>(count: i64, list: &mut Vec<T>) {
+    list.drain(..old_ends::cut_position(count, list));
 }
 
 /// The element at an index from 0, as a left value.

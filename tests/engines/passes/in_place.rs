@@ -9,7 +9,8 @@ use evc_fixtures::corpus::PROGRAM;
 use evc_interp::Program;
 use evc_ir::in_place::Reach;
 use evc_ir::place::Selector;
-use evc_ir::{ExprKind, InPlace, Save, Stmt, StmtKind, System, in_place, verify, visit};
+use evc_ir::validated::normalised;
+use evc_ir::{Edit, ExprKind, InPlace, Save, Stmt, StmtKind, System, in_place, verify, visit};
 use evc_runtime::Loc;
 use evc_runtime::rng::Rng;
 
@@ -29,7 +30,7 @@ impl Stages {
         let texts = [(PROGRAM.to_owned(), text.to_owned())];
         let subject = Subject::of_texts(text.to_owned(), &texts).expect("it can run");
         let usual = evc_driver::lower(&subject.analysis).expect("it can run");
-        let written = evc_spec::as_written(&subject.analysis, &usual);
+        let written = normalised(evc_spec::as_written(&subject.analysis, &usual), Reach::All);
         let changed = in_place::transform(&written, Reach::All);
         assert_eq!(verify::in_place(&written, &changed), Ok(()), "{text}");
         Self { subject, usual, written, changed }
@@ -49,7 +50,10 @@ fn random_records_are_updated_in_place() {
         let text = evc_random::threading(rng);
         let changed = evc_runtime::stack::ample(|| {
             let Stages { subject, usual, written, changed } = Stages::of(&text);
-            evc_ir::validated::in_place(&written, Reach::DataTypes);
+            for reach in [Reach::DataTypes, Reach::Entries] {
+                let older = normalised(evc_spec::as_written(&subject.analysis, &usual), reach);
+                evc_ir::validated::in_place(&older, reach);
+            }
             let params = evc_random::parameters(&usual, rng);
             let [before, after] = [&usual, &written]
                 .map(|it| Program::new(it, params.clone(), &subject.analysis.sources).unwrap());
@@ -79,7 +83,7 @@ fn random_records_are_updated_in_place() {
             });
         }
     }
-    assert!(edits.len() == 5 && saves.len() == 3, "{edits:?} {saves:?}");
+    assert!(edits.len() >= 5 && saves.len() == 3, "{edits:?} {saves:?}");
     assert!(payloads > 5 && entries > 5 && residents > 2, "{payloads} {entries} {residents}");
 }
 
@@ -116,6 +120,19 @@ let note (n : Int) (s : Table) : Table =
   case map-find 1 s.slots of some slot => set_slot 1 {slot with last := n} s of none => s ;;
 process Server = \slf. {slots := {1 -> {last := 1; queue := []}}}
   on put slf n s = (note n s, {shown'send slf s}) ;;
+main Server
+";
+
+/// A text that cuts a list at both ends, in a branch that also gives a result.
+const QUEUE: &str = r"specification queue
+type Queue = {served : Int; items : Int List}
+input put : Int
+output told : Int
+let step (slf : Loc) (n : Int) (s : Queue) =
+  let (s, count) = if n < 0 then (s, 0) else ({s with items := take n (drop 1 s.items)}, n) in
+  (s, {told'send slf (count + length s.items)}) ;;
+process Server = \slf. {served := 0; items := [1; 2; 3]}
+  on put slf n s = step slf n s ;;
 main Server
 ";
 
@@ -183,6 +200,34 @@ fn a_missing_write_or_send_is_refused() {
     };
     assert_eq!(refusals(LEDGER, dropped), 8);
     assert_eq!(refusals(SLOTS, dropped), 4);
+}
+
+#[test]
+fn another_cut_of_a_list_is_refused() {
+    let exchanged = |stmts: &[Stmt]| {
+        let mut stmts = stmts.to_vec();
+        let StmtKind::InPlace(InPlace::Write { edit, .. }) = &mut stmts[0].kind else {
+            return None;
+        };
+        *edit = if *edit == Edit::Take { Edit::Drop } else { Edit::Take };
+        Some(stmts)
+    };
+    assert_eq!(refusals(QUEUE, exchanged), 2);
+    let early = |stmts: &[Stmt]| {
+        let is_write = |kind: &StmtKind| matches!(kind, StmtKind::InPlace(InPlace::Write { .. }));
+        let [first, second, ..] = stmts else { return None };
+        swapped(stmts, |_, _| true).filter(|_| is_write(&first.kind) && is_write(&second.kind))
+    };
+    assert_eq!(refusals(QUEUE, early), 1);
+}
+
+#[test]
+fn a_branch_that_gives_its_local_no_value_is_refused() {
+    let dropped = |stmts: &[Stmt]| {
+        matches!(stmts[0].kind, StmtKind::InPlace(InPlace::Initialise { .. }))
+            .then(|| stmts[1..].to_vec())
+    };
+    assert_eq!(refusals(QUEUE, dropped), 2);
 }
 
 #[test]

@@ -141,7 +141,8 @@ fn read(path: &Path) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-fn analyse(texts: &[(String, String)]) -> Analysis {
+/// Analyses a specification, whose own text is the first.
+pub fn analyse(texts: &[(String, String)]) -> Analysis {
     let mut memory = Memory::default();
     for (path, text) in texts {
         memory.insert(path, text);

@@ -2,6 +2,7 @@
 
 mod batches;
 mod configured;
+mod copies;
 mod corpus;
 mod drawn;
 mod examples;
@@ -18,6 +19,7 @@ fn main() {
     };
     write("batches.rs", batches::text());
     write("configured.rs", configured::text(&out));
+    write("copies.rs", copies::text());
     write("corpus.rs", corpus::text());
     write("drawn.rs", drawn::text());
     write("examples.rs", examples::text(&out));

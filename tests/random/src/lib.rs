@@ -8,6 +8,7 @@ mod batches;
 mod bodies;
 mod claims;
 mod formulas;
+mod handlers;
 mod lemmas;
 mod open_keys;
 mod prelude;
@@ -26,6 +27,7 @@ pub mod variants;
 
 pub use batches::{Holder, batches};
 pub use formulas::formulas;
+pub use handlers::{Cost, Handler, Handlers, handlers};
 pub use lemmas::{lemmas, refinement};
 pub use open_keys::open_keys;
 pub use proofs::{Proof, proof};

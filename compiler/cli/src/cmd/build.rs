@@ -7,7 +7,7 @@ use clap::ValueEnum;
 use evc_api::Disk;
 use evc_api::upgrade::OldVersion;
 use evc_clients::Language;
-use evc_codegen::Rust;
+use evc_codegen::{NotedModule, Rust};
 use evc_driver::{Analysis, FewerPasses};
 use evc_ir::System;
 use evc_options::overrides::{Overrides, requiring_config};
@@ -128,6 +128,14 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
     let of_variant =
         |rust| if variant == Variant::NoPasses { Rust::unsimplified(rust) } else { rust };
+    let module_of = |rust: &Rust<'_>| {
+        let NotedModule { text, copies } = rust.noted_module();
+        // The variant without passes changes nothing in place, whatever the text says.
+        if variant != Variant::NoPasses {
+            output.show(&analysis.sources, &copies);
+        }
+        text
+    };
     let config = arguments.config.as_deref();
     let confirmation =
         || Confirmation::prepare(&analysis, &system, config, &arguments.overrides, output);
@@ -152,7 +160,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
                 }
                 None => rust,
             };
-            deliver(&package::module(&rust, &analysis), arguments.out.as_deref())
+            deliver(&package::with_origin(module_of(&rust), &analysis), arguments.out.as_deref())
         }
         Emit::Python | Emit::PythonTagged | Emit::Typescript | Emit::Go => {
             unreachable!("a client is written above")
@@ -166,13 +174,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             announce(&program, confirmation.as_ref())
         }
         Emit::Crate => {
-            let rust = of_variant(rust(&system, &analysis)?);
+            let module = module_of(&of_variant(rust(&system, &analysis)?));
             let before = old.as_ref().map(|old| generated::rust(&old.system, &old.analysis));
             let before = before.transpose()?.map(of_variant);
             let old = old.as_ref().map(|old| &old.system).zip(before.as_ref());
             let modules = Modules {
                 system: &system,
-                rust: &rust,
+                module: &module,
                 old,
                 variant,
                 is_release: arguments.release,

@@ -64,7 +64,7 @@ pub fn run(arguments: &Arguments) -> Outcome {
             ("Cargo.toml", package::manifest(&name, &[])),
             ("Cargo.lock", package::lock(&name)),
             ("src/main.rs", program),
-            ("src/spec.rs", package::module(&rust, &analysis)),
+            ("src/spec.rs", package::with_origin(rust.module(), &analysis)),
         ]
         .map(|(path, text)| (path.to_owned(), text)),
     );

@@ -5,7 +5,6 @@
 //! `build.rs` compares with the files.
 
 use evc_base::FileId;
-use evc_codegen::Rust;
 use evc_driver::Analysis;
 
 /// The start of a module's line that lists a text.
@@ -14,9 +13,8 @@ const TEXT: &str = "//! text ";
 /// The name of a text from standard input.
 const STDIN: &str = "<stdin>";
 
-/// The generated module, with the list of texts in its documentation.
-pub fn module(rust: &Rust<'_>, analysis: &Analysis) -> String {
-    let module = rust.module();
+/// Returns a generated module with the list of texts in its documentation.
+pub fn with_origin(module: String, analysis: &Analysis) -> String {
     match (module.split_once("\n\n"), texts(analysis)) {
         (Some((head, code)), Some(texts)) => format!("{head}\n//!\n{texts}\n{code}"),
         _ => module,

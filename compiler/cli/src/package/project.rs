@@ -29,10 +29,10 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
     let Some(runtime) = runtime else { return Ok(rust) };
     match revision(&runtime) {
         None => {
-            fit_unnumbered(rust.without_key_order().without_shorthands(), system, &runtime, out)
+            fit_unnumbered(rust.without_revision_3().without_shorthands(), system, &runtime, out)
         }
-        Some(1) => Ok(rust.without_key_order().without_shorthands()),
-        Some(2) => Ok(rust.without_key_order()),
+        Some(1) => Ok(rust.without_revision_3().without_shorthands()),
+        Some(2) => Ok(rust.without_revision_3()),
         Some(_) => Ok(rust),
     }
 }

@@ -1,5 +1,6 @@
 //! `evc build` and `evc new`.
 
 mod confirmations;
+mod copies;
 mod projects;
 mod upgrades;

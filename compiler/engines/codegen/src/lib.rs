@@ -13,8 +13,8 @@
 //! has decided how, and `procedures` and `undo` print that. In all other variables, an old value is
 //! kept only if it is read after the change, or if a later fault could undo the change. Spawned
 //! machines live in an `evc_runtime::Group`, which finds them by key, and rolls them back where a
-//! later fault is possible.
+//! later fault is possible. `copies` describes the collections of the state that are still copied.
 
 mod rust;
 
-pub use rust::{Rust, generate};
+pub use rust::{NotedModule, Rust, generate};

@@ -5,6 +5,7 @@ mod alike;
 mod changes;
 mod choices;
 mod comparisons;
+mod copies;
 mod data;
 mod docs;
 mod event;
@@ -43,6 +44,7 @@ mod spawned;
 mod spec;
 mod step;
 mod storage;
+mod sublists;
 mod types;
 mod undo;
 mod updates;
@@ -58,6 +60,7 @@ use evc_ir::{System, Ty, validated};
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 
+use copies::Copies;
 use docs::{docs, documentation, printable};
 use facts::Facts;
 use names::Names;
@@ -80,8 +83,9 @@ struct Context<'a> {
     has_codecs: bool,
     /// Whether the runtime has the methods of options and sets, and dereferences signed values.
     has_shorthands: bool,
-    /// Whether the runtime compares the values of type parameters anywhere inside a key.
-    has_key_order: bool,
+    /// Whether the runtime can cut lists, change bags in place, and compare the values of type
+    /// parameters anywhere inside a key.
+    has_revision_3: bool,
     /// Whether the optional passes have removed the code that lints would report.
     is_simplified: bool,
     used: Used,
@@ -93,6 +97,15 @@ struct Used {
     site: Cell<bool>,
     aliases: RefCell<BTreeSet<Ident>>,
     cryptographic_types: RefCell<BTreeSet<&'static str>>,
+    copies: Copies,
+}
+
+/// The text of a module, with the notes about it.
+pub struct NotedModule {
+    /// The text of a file that is the module.
+    pub text: String,
+    /// A note for each place at which an event copies a whole list or bag of the state.
+    pub copies: Vec<Diagnostic>,
 }
 
 /// A system that [`generate`] has accepted, ready to be printed as Rust.
@@ -102,7 +115,7 @@ pub struct Rust<'a> {
     in_place: Option<Box<Transform<'a>>>,
 }
 
-/// A function from the usual system to a normalised one with the functions of the text.
+/// A function from the usual system to one that keeps the functions of the text.
 type Transform<'a> = dyn Fn(&System) -> System + 'a;
 
 /// Checks that a system can be expressed in Rust. `sources` are the texts to which its source
@@ -139,19 +152,10 @@ impl<'a> Rust<'a> {
         };
         // A kept function may have code that Rust cannot express, and that is dead wherever the
         // function is inlined.
-        let system = if refusal::refusals(&system).is_empty() {
-            system
-        } else {
-            validated::normalised(usual.system.clone())
-        };
-        let reach = if !usual.has_shorthands {
-            Reach::DataTypes
-        } else if !usual.has_key_order {
-            Reach::Entries
-        } else {
-            Reach::All
-        };
-        let system = &validated::in_place(&system, reach);
+        let system =
+            if refusal::refusals(&system).is_empty() { system } else { usual.system.clone() };
+        let reach = usual.reach();
+        let system = &validated::in_place(&validated::normalised(system, reach), reach);
         let Context { facts, names, saves, storage, used, .. } =
             Context::new(system, usual.sources, Some(usual));
         let storage = usual.storage.as_ref().and(storage);
@@ -184,11 +188,11 @@ impl<'a> Rust<'a> {
         Self { usual: Context { has_shorthands: false, ..self.usual }, ..self }
     }
 
-    /// Leaves out the functions for keys with type parameters, which came with revision 3 of the
-    /// runtime.
+    /// Leaves out the functions that came with revision 3 of the runtime: those for sublists, for
+    /// bags, and for keys with type parameters.
     #[must_use]
-    pub fn without_key_order(self) -> Self {
-        Self { usual: Context { has_key_order: false, ..self.usual }, ..self }
+    pub fn without_revision_3(self) -> Self {
+        Self { usual: Context { has_revision_3: false, ..self.usual }, ..self }
     }
 
     /// Leaves out the codecs of type parameters, which the schemas of older runtimes do not have.
@@ -206,10 +210,14 @@ impl<'a> Rust<'a> {
 
     /// The text of a file that is the module.
     pub fn module(&self) -> String {
+        self.with_context(|context| context.module_file())
+    }
+
+    /// Returns the same text, with the copies of collections that its events make.
+    pub fn noted_module(&self) -> NotedModule {
         self.with_context(|context| {
-            let allowance = lints::allowance(context.lints());
-            let items = context.printed(context.module());
-            format!("{}\n#![{allowance}]\n\n{items}", context.preamble("//!"))
+            let text = context.module_file();
+            NotedModule { text, copies: context.copy_notes() }
         })
     }
 
@@ -265,13 +273,30 @@ impl<'a> Context<'a> {
             has_inputs: true,
             has_codecs: true,
             has_shorthands: true,
-            has_key_order: true,
+            has_revision_3: true,
             is_simplified: true,
             used: Used::default(),
         };
         let machines = context.machines().into_iter();
         context.names.merged = machines.map(|it| (it.id, it.merged_methods())).collect();
         context
+    }
+
+    /// Returns the places and edits for which the runtime has methods.
+    fn reach(&self) -> Reach {
+        if !self.has_shorthands {
+            Reach::DataTypes
+        } else if self.has_revision_3 {
+            Reach::All
+        } else {
+            Reach::Entries
+        }
+    }
+
+    fn module_file(&self) -> String {
+        let allowance = lints::allowance(self.lints());
+        let items = self.printed(self.module());
+        format!("{}\n#![{allowance}]\n\n{items}", self.preamble("//!"))
     }
 
     /// The comment at the beginning of the file. It is plain text, because comments are not tokens.

@@ -317,7 +317,7 @@ impl Walk<'_> {
                 args.last().and_then(|map| self.loans(map))
             }
             _ if self.is_spent(matched) && matched.ty.element().is_none() => None,
-            _ => self.loans(matched),
+            _ => self.loans(matched.without_sublists()),
         };
         let (Some(loans), Some(pat)) = (loans, shape.pats().first().copied()) else { return };
         visit::bound(pat, &mut |id| {
@@ -346,7 +346,7 @@ impl Walk<'_> {
                 map
             }
             _ if list.ty.element().is_some_and(Ty::is_plain) => return,
-            _ => list,
+            _ => list.without_sublists(),
         };
         let mut is_held = false;
         visit::bound(pat, &mut |id| is_held |= self.setting.moves.is_held(id));

@@ -61,7 +61,8 @@ pub enum Unary {
     ToBag,
     /// A bag as the list of its elements, in the order in which the bag was built.
     ToList,
-    /// The field of a record at this place, from 0.
+    /// The field of a record at this place, from 0. In a normalised system, it may also be a
+    /// component of a tuple.
     Field(u32),
     /// The argument of the constructor with this number, which the operand is known to have. It
     /// occurs only in the [places](crate::place) of a system that updates in place.
@@ -107,6 +108,11 @@ pub enum Primitive {
     /// The element of a list at an index from 0, as a left value; `inr ()` if the index is out of
     /// range.
     Nth,
+    /// The first elements of a list: `take(2, [7; 8; 9])` is `[7; 8]`. Only a system that is
+    /// lowered for Rust has this primitive and the next one.
+    Take,
+    /// A list without its first elements: `drop(2, [7; 8; 9])` is `[9]`.
+    Drop,
     /// The list of the integers from the first argument, inclusive, to the second, exclusive.
     FromUpto,
     /// Whether two values have the same structure, whatever their type. Bags are multisets.
@@ -138,7 +144,7 @@ pub enum Primitive {
 }
 
 impl Primitive {
-    /// All primitives.
+    /// The primitives whose names no function of a system may have: all but `take` and `drop`.
     pub const ALL: [Self; 16] = [
         Self::Length,
         Self::Nth,
@@ -163,6 +169,8 @@ impl Primitive {
         match self {
             Self::Length => "length",
             Self::Nth => "nth",
+            Self::Take => "take",
+            Self::Drop => "drop",
             Self::FromUpto => "from-upto",
             Self::Identical => "identical",
             Self::MapEmpty => "map-empty",
@@ -192,7 +200,7 @@ impl Primitive {
             Self::Length | Self::MapSize | Self::MapEntries => 1,
             Self::Signer | Self::Content | Self::Digest => 1,
             Self::Nth | Self::FromUpto | Self::Identical | Self::MapFind | Self::MapRemove => 2,
-            Self::Sign => 2,
+            Self::Take | Self::Drop | Self::Sign => 2,
             Self::MapPut | Self::SameLists | Self::SameBags => 3,
         }
     }
@@ -368,6 +376,16 @@ impl Shape {
     }
 }
 
+/// The parts of an expression `take(count, list)` or `drop(count, list)`.
+pub struct Sublist<'e> {
+    /// [`Primitive::Take`] or [`Primitive::Drop`].
+    pub primitive: Primitive,
+    /// The number of elements that are taken or dropped.
+    pub count: &'e Expr,
+    /// The whole list.
+    pub list: &'e Expr,
+}
+
 impl Expr {
     /// An expression of that form and type, from that source location.
     pub fn new(kind: ExprKind, ty: Ty, span: Span) -> Self {
@@ -412,13 +430,40 @@ impl Expr {
         }
     }
 
-    /// The field of a record at a place.
+    /// Returns its parts if it is a sublist.
+    pub fn as_sublist(&self) -> Option<Sublist<'_>> {
+        let ExprKind::Primitive(primitive @ (Primitive::Take | Primitive::Drop), args) = &self.kind
+        else {
+            return None;
+        };
+        let [count, list] = &args[..] else {
+            panic!("verified IR gives a primitive its arguments")
+        };
+        Some(Sublist { primitive: *primitive, count, list })
+    }
+
+    /// Returns the list or bag whose elements it has: `xs` for `take(n, drop(k, bag-elements xs))`.
+    pub fn without_sublists(&self) -> &Self {
+        let bare = self.bare();
+        bare.as_sublist().map_or(bare, |sublist| sublist.list.without_sublists())
+    }
+
+    /// Returns `drop(1, list)` for a list.
+    #[must_use]
+    pub fn without_first(self) -> Self {
+        let ty = self.ty.clone();
+        let span = self.span;
+        let one = Self::new(ExprKind::Int(1), Ty::Int, span);
+        Self::new(ExprKind::Primitive(Primitive::Drop, vec![one, self]), ty, span)
+    }
+
+    /// The field of a record at a place, or the component of a tuple.
     ///
     /// # Panics
     /// If its type has no such field.
     #[must_use]
     pub fn field(self, at: usize) -> Self {
-        let Ty::Record(_, types) = &self.ty else { panic!("`{}` is no record", self.ty) };
+        let Some(types) = self.ty.components() else { panic!("`{}` has no fields", self.ty) };
         let ty = types.get(at).expect("a field is one of its record").clone();
         let span = self.span;
         Self::new(ExprKind::Unary(Unary::Field(at as u32), self.into()), ty, span)

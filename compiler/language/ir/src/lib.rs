@@ -45,7 +45,7 @@ pub mod verify;
 pub mod visit;
 
 pub use expr::{
-    Binary, Expr, ExprKind, Fold, FoldKind, Origin, Pat, Primitive, Reason, Shape, Unary,
+    Binary, Expr, ExprKind, Fold, FoldKind, Origin, Pat, Primitive, Reason, Shape, Sublist, Unary,
 };
 pub use system::{
     Action, Carry, Definition, DefinitionKind, Direction, Edit, Function, FunctionId, Group,

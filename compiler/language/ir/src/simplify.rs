@@ -31,6 +31,7 @@ pub mod merge;
 pub mod open;
 pub mod order;
 pub mod own_location;
+pub mod shared_versions;
 pub mod single;
 pub mod sink;
 pub mod temporaries;
@@ -126,6 +127,9 @@ pub const SINK: Pass = Pass::of_actions("sink", sink::run);
 pub const EARLY_UPDATES: Pass =
     Pass::of_actions("early_updates", |action| early_updates::run(&mut action.body));
 
+/// A list or bag that is stored and read is built once.
+pub const SHARED_VERSIONS: Pass = Pass::of_actions("shared_versions", shared_versions::run);
+
 /// A collection is built in the only branch that reads it.
 pub const LATE_DEFINITIONS: Pass =
     Pass::of_actions("late_definitions", |action| late_definitions::run(&mut action.body));
@@ -216,8 +220,8 @@ pub struct Passes {
     pub order: bool,
     /// [`INDEX`].
     pub index: bool,
-    /// The passes for readers of generated code: [`OWN_LOCATION`], [`TEMPORARIES`], [`GATHER`],
-    /// and [`HOIST_LAST_FAULTS`] instead of [`HOIST_FAULTS`].
+    /// The passes for generated code and its readers: [`SHARED_VERSIONS`], [`OWN_LOCATION`],
+    /// [`TEMPORARIES`], [`GATHER`], and [`HOIST_LAST_FAULTS`] instead of [`HOIST_FAULTS`].
     pub readable: bool,
 }
 
@@ -259,7 +263,7 @@ impl Passes {
             (unused && tidy, TIDY),
             (unused && tidy, &[UNUSED_ACTIONS]),
             (spawned, &[MERGE]),
-            (readable, &[OWN_LOCATION, OPEN, TEMPORARIES]),
+            (readable, &[SHARED_VERSIONS, EARLY_UPDATES, OWN_LOCATION, OPEN, TEMPORARIES]),
             (order && !readable, &[ORDER, HOIST_FAULTS]),
             (order && readable, &[ORDER, HOIST_LAST_FAULTS, GATHER]),
             (index, &[INDEX]),

@@ -106,9 +106,13 @@ impl Summaries {
             | StmtKind::Set(..)
             | StmtKind::Yield(_)
             | StmtKind::Stop
-            | StmtKind::InPlace(InPlace::Write { .. } | InPlace::Run(..) | InPlace::Narrow(_)) => {
-                false
-            }
+            | StmtKind::InPlace(
+                InPlace::Write { .. }
+                | InPlace::Run(..)
+                | InPlace::Narrow(_)
+                | InPlace::Declare(_)
+                | InPlace::Initialise { .. },
+            ) => false,
         };
         by_itself || visit::exprs(stmt).into_iter().any(|expr| self.may_fault(expr))
     }

@@ -580,6 +580,16 @@ pub enum InPlace {
     /// States that a payload or an entry exists, because a match around the statement has found it.
     /// It needs no code.
     Narrow(Expr),
+    /// Binds a local without a value. Each path [initialises](Self::Initialise) it before it reads
+    /// it, so the branches of a conditional can both write places and give a result.
+    Declare(Pat),
+    /// Gives a declared local its value.
+    Initialise {
+        /// The read of that local.
+        local: Expr,
+        /// Its value.
+        value: Expr,
+    },
 }
 
 /// A change of a place.
@@ -593,10 +603,30 @@ pub enum Edit {
     Remove,
     /// Replaces a key of a map by an equal one, whose bags may have another order.
     ReplaceKey,
-    /// Puts an element before a list.
+    /// Puts an element before a list or bag.
     Prepend,
-    /// Puts the elements of a list behind a list.
+    /// Puts the elements of a list after those of a list or bag.
     Append,
+    /// Keeps only that many of the first elements of a list.
+    Take,
+    /// Removes that many of the first elements of a list.
+    Drop,
+}
+
+impl Edit {
+    /// Returns the primitive whose result it stores, if it shortens a list.
+    pub fn as_cut(self) -> Option<Primitive> {
+        match self {
+            Self::Take => Some(Primitive::Take),
+            Self::Drop => Some(Primitive::Drop),
+            Self::Assign
+            | Self::Insert
+            | Self::Remove
+            | Self::ReplaceKey
+            | Self::Prepend
+            | Self::Append => None,
+        }
+    }
 }
 
 /// The way in which a write is undone after a fault.
@@ -617,6 +647,8 @@ impl InPlace {
             Self::Write { place, operands, .. } => operands.iter().chain([place]).collect(),
             Self::Run(_, args) => args.iter().collect(),
             Self::Narrow(place) => vec![place],
+            Self::Declare(_) => Vec::new(),
+            Self::Initialise { local, value } => vec![value, local],
         }
     }
 
@@ -626,6 +658,8 @@ impl InPlace {
             Self::Write { place, operands, .. } => operands.iter_mut().chain([place]).collect(),
             Self::Run(_, args) => args.iter_mut().collect(),
             Self::Narrow(place) => vec![place],
+            Self::Declare(_) => Vec::new(),
+            Self::Initialise { local, value } => vec![value, local],
         }
     }
 
@@ -634,8 +668,15 @@ impl InPlace {
         match self {
             Self::Write { place, .. } => Some(place),
             Self::Run(id, args) => args.get(id.of(procedures).target.as_ref()?.param.index()),
-            Self::Narrow(_) => None,
+            Self::Narrow(_) | Self::Declare(_) | Self::Initialise { .. } => None,
         }
+    }
+
+    /// The local that it initialises, if any.
+    pub fn initialised_local(&self) -> Option<LocalId> {
+        let Self::Initialise { local, .. } = self else { return None };
+        let ExprKind::Local(id) = local.kind else { panic!("only a local is initialised") };
+        Some(id)
     }
 
     /// That place.

@@ -140,6 +140,16 @@ impl Ty {
         self.fields().is_some() && !self.is_plain()
     }
 
+    /// Whether it is a tuple with a list, a bag or a large record in it. If its last component is a
+    /// tuple, too, the interpreter has no value for that component, and the result is `false`.
+    pub fn is_large_tuple(&self) -> bool {
+        let Self::Tuple(parts) = self else { return false };
+        let is_large = |part: &Self| {
+            part.element().is_some() || part.is_large_record() || part.is_large_tuple()
+        };
+        parts.iter().any(is_large) && !matches!(parts.last(), Some(Self::Tuple(_)))
+    }
+
     /// Whether it is a list or a bag of instructions.
     pub fn is_instructions(&self) -> bool {
         let Some(Self::Tuple(parts)) = self.element() else { return false };

@@ -7,11 +7,12 @@ use crate::simplify::ANONYMOUS;
 use crate::system::{Local, LocalId, StmtKind, System};
 use crate::{in_place, verify, visit};
 
-/// The normal form of a system. Any engine can still run it.
-pub fn normalised(mut system: System) -> System {
+/// The normal form of a system. The interpreter can still run it.
+pub fn normalised(mut system: System, reach: in_place::Reach) -> System {
+    in_place::prepare_sublists(&mut system, reach);
     identify_loops(&mut system);
     let original = system.clone();
-    in_place::normalise(&mut system);
+    in_place::normalise(&mut system, reach);
     let checked = verify::normal_form(&original, &system);
     verify::insist(checked, &system, "the normalisation of definitions");
     system

@@ -424,7 +424,9 @@ pub fn patterns_mut(expr: &mut Expr) -> Vec<&mut Pat> {
 /// of a [`StmtKind::Step`] is not among them.
 pub fn stmt_patterns(stmt: &Stmt) -> Vec<&Pat> {
     match &stmt.kind {
-        StmtKind::Let(pat, _) | StmtKind::For(pat, ..) => vec![pat],
+        StmtKind::Let(pat, _)
+        | StmtKind::For(pat, ..)
+        | StmtKind::InPlace(InPlace::Declare(pat)) => vec![pat],
         StmtKind::Case(_, arms) => arms.iter().flat_map(|(shape, _)| shape.pats()).collect(),
         StmtKind::If(..)
         | StmtKind::Set(..)
@@ -441,7 +443,9 @@ pub fn stmt_patterns(stmt: &Stmt) -> Vec<&Pat> {
 /// The patterns of a statement, without those of nested statements and of expressions, mutable.
 pub fn stmt_patterns_mut(stmt: &mut Stmt) -> Vec<&mut Pat> {
     match &mut stmt.kind {
-        StmtKind::Let(pat, _) | StmtKind::For(pat, ..) => vec![pat],
+        StmtKind::Let(pat, _)
+        | StmtKind::For(pat, ..)
+        | StmtKind::InPlace(InPlace::Declare(pat)) => vec![pat],
         StmtKind::Case(_, arms) => {
             arms.iter_mut().flat_map(|(shape, _)| shape.pats_mut()).collect()
         }

@@ -82,6 +82,9 @@ pub struct Passes {
     /// No large definition is inlined, whatever its type. Lowering turns to this by itself if a
     /// text unfolds out of proportion, so it is not among [`Self::ALL`].
     pub outline: bool,
+    /// `take` and `drop` are primitives, and not the loops that the library defines. Generated Rust
+    /// needs this for slices. The provers know only the loops, so it is not among [`Self::ALL`].
+    pub sublists: bool,
     /// Spawned machines whose classes have halted are removed.
     pub death: bool,
     /// The passes of [`evc_ir::simplify`].
@@ -101,6 +104,7 @@ impl Passes {
         stored_layout: true,
         inline: true,
         outline: false,
+        sublists: false,
         death: true,
         simplify: ir::simplify::Passes::ALL,
         verify: cfg!(debug_assertions),
@@ -128,6 +132,7 @@ impl Passes {
         stored_layout: false,
         inline: false,
         outline: false,
+        sublists: false,
         death: false,
         simplify: ir::simplify::Passes::NONE,
         verify: cfg!(debug_assertions),
@@ -168,7 +173,8 @@ pub fn lower_as_written(
 ) -> Result<System, Vec<Diagnostic>> {
     let extras = Extras { kept: records, ..Extras::default() };
     let simplify = ir::simplify::Passes { readable: true, ..Passes::USUAL.simplify };
-    lower_all(hir, file, &Passes { simplify, ..Passes::USUAL }, extras).map(|(system, _)| system)
+    let passes = Passes { simplify, sublists: true, ..Passes::USUAL };
+    lower_all(hir, file, &passes, extras).map(|(system, _)| system)
 }
 
 /// The wishes of a caller beside the main class.

@@ -2,13 +2,13 @@
 //! can update its records in place.
 
 use evc_ir::storage::Storage;
-use evc_ir::{Machine, System, in_place, validated};
+use evc_ir::{Machine, System, in_place};
 use evc_lower::lower_as_written;
 
 use crate::Analysis;
 
-/// A normalised system that does what `usual`, the result of [`lower`](crate::lower), does. Any
-/// engine can still run it.
+/// Returns a system that does what `usual`, the result of [`lower`](crate::lower), does. Any engine
+/// can run it.
 ///
 /// A kept function may read a variable that its inlined code would not, and so change the stored
 /// states. The result then has the functions of `usual`.
@@ -24,7 +24,7 @@ pub fn as_written(analysis: &Analysis, usual: &System) -> System {
     // An error means that a function has to be inlined, for example to show who signs in it.
     let kept = lowered.ok().map(|it| with_public_names(it, usual));
     let kept = kept.filter(|system| has_same_interface(analysis, system, usual));
-    validated::normalised(kept.unwrap_or_else(|| usual.clone()))
+    kept.unwrap_or_else(|| usual.clone())
 }
 
 /// A system with the version of `usual`, and with its names for the components of tuples. These

@@ -22,6 +22,11 @@ impl<T> Bag<T> {
         self.0.push(element);
     }
 
+    /// Returns its elements in order, for a change in place.
+    pub fn as_mut_vec(&mut self) -> &mut Vec<T> {
+        &mut self.0
+    }
+
     /// Its elements in order, as a list.
     pub fn into_vec(self) -> Vec<T> {
         self.0

@@ -1,6 +1,10 @@
-use super::{Decider, append, backward, cons, count, nth, restore, same_bags, same_lists};
+use super::{
+    Decider, OldEnds, append, backward, cons, count, drop, keep_first, nth, remove_first, restore,
+    same_bags, same_lists, take,
+};
 use crate::fault::{Fault, FaultKind, Site};
 use crate::function::Function;
+use crate::rng::Rng;
 use crate::sum::Sum;
 
 #[test]
@@ -8,6 +12,49 @@ fn elements_are_found_by_their_index() {
     let list = ['a', 'b'];
     assert_eq!([0, 1].map(|index| nth(index, &list)), [Sum::Inl('a'), Sum::Inl('b')]);
     assert_eq!([-1, 2, i64::MAX].map(|index| nth(index, &list)), [Sum::Inr(()); 3]);
+}
+
+#[test]
+fn a_cut_beyond_an_end_is_at_that_end() {
+    let list = [7, 8, 9];
+    for (count, first) in [(i64::MIN, 0), (-1, 0), (0, 0), (2, 2), (3, 3), (i64::MAX, 3)] {
+        assert_eq!((take(count, &list), drop(count, &list)), list.split_at(first));
+    }
+}
+
+#[test]
+fn the_old_ends_undo_any_changes_of_the_ends() {
+    let mut rng = Rng::new(1);
+    for _ in 0..2000 {
+        let old: Vec<u64> = (0..rng.below(6)).collect();
+        let mut list = old.clone();
+        let mut expected = old.clone();
+        let mut ends = OldEnds::of(&list);
+        for new in 10..10 + rng.below(8) {
+            let count = rng.below(8) as i64 - 1;
+            match rng.below(4) {
+                0 => {
+                    ends.prepend(new, &mut list);
+                    expected.insert(0, new);
+                }
+                1 => {
+                    list.push(new);
+                    expected.push(new);
+                }
+                2 => {
+                    ends.keep_first(count, &mut list);
+                    keep_first(count, &mut expected);
+                }
+                _ => {
+                    ends.remove_first(count, &mut list);
+                    remove_first(count, &mut expected);
+                }
+            }
+            assert_eq!(list, expected);
+        }
+        ends.restore(&mut list);
+        assert_eq!(list, old);
+    }
 }
 
 #[test]

@@ -11,11 +11,11 @@ use crate::variant::Variant;
 
 /// Builds the node program, and replaces this process by it.
 pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>) -> Outcome {
-    let rust = generated::rust(&deployment.system, &deployment.analysis)?;
+    let module = generated::rust(&deployment.system, &deployment.analysis)?.module();
     let before = old.map(|old| generated::rust(&old.system, &old.analysis)).transpose()?;
     let modules = Modules {
         system: &deployment.system,
-        rust: &rust,
+        module: &module,
         old: old.map(|old| &old.system).zip(before.as_ref()),
         variant: Variant::Default,
         is_release: false,

@@ -180,6 +180,7 @@ impl<'a> MachineContext<'a> {
         if self.machine[var].ty == Ty::Unit {
             return TokenStream::new();
         }
+        self.context.used.copies.record_old_value(self.id, scope.trigger, var);
         let field = self.names.vars.get(var.index());
         let name =
             taken.snake(&format!("old_{}", field.map(ToString::to_string).unwrap_or_default()));
@@ -431,6 +432,7 @@ impl<'a> MachineContext<'a> {
         let parts = pats.iter().zip(fields).zip(types::parts(&value.ty));
         let parts = parts.filter(|((pat, _), _)| scope.reads_any(pat) && !scope.names_part(pat));
         let parts = parts.map(|((pat, field), ty)| {
+            self.context.used.copies.record_component(pat);
             let pat = scope.pat(pat);
             let clone = (!types::is_copy(ty)).then(|| quote!(.clone()));
             quote!(let #pat = #place.#field #clone;)

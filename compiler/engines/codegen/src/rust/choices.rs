@@ -407,6 +407,7 @@ impl Scope<'_> {
                 if !self.takes(id) {
                     continue;
                 }
+                self.context.used.copies.record_binding(arm.shape, id);
                 if copies.is_empty() && arm.only == Some(id) {
                     return copy;
                 }

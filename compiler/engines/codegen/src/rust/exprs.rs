@@ -105,6 +105,7 @@ impl<'a> Scope<'a> {
         if !self.is_place(expr) || types::is_copy(&expr.ty) || self.is_last(expr) {
             return self.tokens(expr);
         }
+        self.context.used.copies.record_value(expr);
         let place = self.at(expr, Level::Postfix);
         tight(quote!(#place.clone()))
     }
@@ -226,6 +227,8 @@ impl<'a> Scope<'a> {
 
     /// A list on which only a method is called.
     pub fn list(&self, expr: &Expr) -> TokenStream {
+        // A bag has the methods of a slice, too.
+        let expr = if self.is_place(expr.bare()) { expr.bare() } else { expr };
         if let Some(slice) = self.slice(expr) {
             return slice;
         }
@@ -244,7 +247,9 @@ impl<'a> Scope<'a> {
             ExprKind::Param(_) | ExprKind::SelfLoc | ExprKind::Unary(Unary::Payload(_), _) => true,
             ExprKind::Lazy(id) => !self.is_lazy(*id),
             ExprKind::When(id) | ExprKind::After(id) => !self.machine().has_own_struct(*id),
-            ExprKind::Unary(Unary::Field(_), record) => self.is_place(record),
+            ExprKind::Unary(Unary::Field(_), record) => {
+                self.own_struct(record).is_some() || self.is_place(record)
+            }
             _ => false,
         }
     }
@@ -285,7 +290,10 @@ impl<'a> Scope<'a> {
     #[deny(clippy::wildcard_enum_match_arm)]
     fn form(&self, expr: &Expr) -> (TokenStream, Level) {
         match &expr.kind {
-            _ if let Some(slice) = self.slice(expr) => tight(quote!(#slice.to_vec())),
+            _ if let Some(slice) = self.slice(expr) => {
+                self.context.used.copies.record_value(expr);
+                tight(quote!(#slice.to_vec()))
+            }
             _ if self.is_reference(expr) => {
                 let reference = self.looked_at(expr);
                 (quote!(*#reference), Level::Unary)
@@ -391,8 +399,8 @@ impl<'a> Scope<'a> {
                 quote!(#params.#name)
             }
             ExprKind::When(_) if expr.ty == Ty::Unit => quote!(()),
-            ExprKind::When(id) => self.variable(*id, false, &expr.ty),
-            ExprKind::After(id) => self.variable(*id, true, &expr.ty),
+            ExprKind::When(id) => self.variable(*id, false, expr),
+            ExprKind::After(id) => self.variable(*id, true, expr),
             _ => return self.tokens(expr),
         })
     }
@@ -425,6 +433,7 @@ impl<'a> Scope<'a> {
             }
             Unary::ToList => {
                 if self.is_place(a) && !self.is_spent(a) {
+                    self.context.used.copies.record_value(a);
                     let a = self.list(a);
                     return tight(quote!(#a.to_vec()));
                 }
@@ -522,13 +531,14 @@ impl<'a> Scope<'a> {
     }
 
     /// A state variable: a place, or a tuple of its fields.
-    fn variable(&self, id: VarId, after: bool, ty: &Ty) -> TokenStream {
+    fn variable(&self, id: VarId, after: bool, read: &Expr) -> TokenStream {
         let place = self.var(id, after);
         if !self.machine().has_own_struct(id) {
             return place;
         }
+        self.context.used.copies.record_value(read);
         let parts =
-            self.machine().fields(id).iter().zip(types::components(ty)).map(|(field, ty)| {
+            self.machine().fields(id).iter().zip(types::components(&read.ty)).map(|(field, ty)| {
                 let clone = (!types::is_copy(ty)).then(|| quote!(.clone()));
                 quote!(#place.#field #clone)
             });

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::place::Place;
-use evc_ir::{Action, Definition, Expr, ExprKind, LocalId, Pat, Stmt, StmtKind, Ty};
+use evc_ir::{Action, Definition, Expr, ExprKind, InPlace, LocalId, Pat, Stmt, StmtKind, Ty};
 use evc_ir::{locals, processes, visit};
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
@@ -102,7 +102,7 @@ impl<'a> MachineContext<'a> {
         let mut next = None;
         let mut later: &[Stmt] = &[];
         for (at, (stmt, owner)) in block.iter().zip(&mut owners).enumerate().rev() {
-            if let StmtKind::Let(pat, _) = &stmt.kind {
+            if let StmtKind::Let(pat, _) | StmtKind::InPlace(InPlace::Declare(pat)) = &stmt.kind {
                 *owner = next;
                 visit::bound(pat, &mut |id| *owner = owner.filter(|_| !visit::reads(later, id)));
             }
@@ -179,10 +179,33 @@ pub fn free(run: &[Stmt]) -> BTreeSet<LocalId> {
     free
 }
 
+/// Whether a run has only a part of the code that declares, initialises and reads some local.
+fn separates_declaration(action: &Action, run: &[Stmt], free: &BTreeSet<LocalId>) -> bool {
+    let mentions = |block: &[Stmt], local: LocalId| {
+        let mut count = 0;
+        visit::each_expr(block, &mut |part| {
+            count += usize::from(part.kind == ExprKind::Local(local))
+        });
+        count
+    };
+    let mut is_separated = false;
+    visit::each_stmt(run, &mut |stmt| {
+        let StmtKind::InPlace(change) = &stmt.kind else { return };
+        is_separated |= change.initialised_local().is_some_and(|local| free.contains(&local));
+        if let InPlace::Declare(Pat::Local(local)) = change {
+            is_separated |= mentions(run, *local) < mentions(&action.body, *local);
+        }
+    });
+    is_separated
+}
+
 /// The arguments that the method for a run borrows; `None` if that method would need a further
 /// copy, or a value that has no declared type.
 fn borrowed(scope: &Scope<'_>, action: &Action, run: &[Stmt]) -> Option<BTreeSet<LocalId>> {
     let free = free(run);
+    if separates_declaration(action, run, &free) {
+        return None;
+    }
     let mut inside = Vec::new();
     visit::each_expr(run, &mut |part| inside.push(part));
     let is_awkward = |part: &&Expr| match part.kind {

@@ -4,7 +4,7 @@
 
 use evc_ir::moves::free;
 use evc_ir::{Binary, Expr, ExprKind, FoldKind, LocalId, Pat, Primitive, Shape, Ty, Unary, visit};
-use proc_macro2::TokenStream;
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use quote::quote;
 
 use super::exprs::{Level, tight};
@@ -194,7 +194,13 @@ impl Scope<'_> {
     /// An iterator for a consumer that changes nothing.
     fn contents(&self, expr: &Expr) -> TokenStream {
         if let ExprKind::Binary(Binary::Append, a, b) = &expr.bare().kind {
+            for part in [a, b] {
+                if self.is_lent(part.bare()) {
+                    self.context.used.copies.record_value(part.bare());
+                }
+            }
             let [a, b] = [a, b].map(|part| self.contents(part));
+            let b = without_parentheses(b);
             return quote!(#a.chain(#b));
         }
         self.comprehension(expr).map_or_else(|| self.items(expr), |it| self.chain(&it))
@@ -214,7 +220,8 @@ impl Scope<'_> {
 
     /// Whether a loop over a list must leave its elements in place.
     fn is_lent(&self, list: &Expr) -> bool {
-        self.slices.slice(list).is_some() || (self.is_place(list) && !self.is_spent(list))
+        let is_slice = self.slices.slice(list).is_some() || list.as_sublist().is_some();
+        is_slice || (self.is_place(list) && !self.is_spent(list))
     }
 
     /// The `Range` of a list of consecutive integers.
@@ -230,6 +237,14 @@ impl Scope<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Returns the elements that are added to another collection, by value.
+    pub fn added_elements(&self, list: &Expr) -> TokenStream {
+        if self.is_lent(list.bare()) {
+            self.context.used.copies.record_value(list.bare());
+        }
+        self.source(list)
     }
 
     /// The source of a loop: the elements of a list or bag, by value.
@@ -255,6 +270,7 @@ impl Scope<'_> {
     fn unbuilt(&self, list: &Expr) -> Option<TokenStream> {
         match &list.kind {
             _ if self.is_lent(list) => {
+                self.context.used.copies.record_elements(list);
                 let copies = copies(list.ty.element()?);
                 let list = self.list(list);
                 Some(quote!(#list.iter() #copies))
@@ -301,6 +317,7 @@ impl Scope<'_> {
                 (pat.clone(), quote!(#map.#method()))
             }
             Some((entry, map)) => {
+                self.context.used.copies.record_elements(map);
                 let clone = self.is_lent(map).then(|| quote!(.clone()));
                 let map = self.at(map, Level::Postfix);
                 (entry, quote!(#map #clone.into_iter()))
@@ -341,6 +358,17 @@ impl Scope<'_> {
             _ => Pat::Wild,
         };
         Some((entry, args.first()?))
+    }
+}
+
+/// Returns `0..n` for `(0..n)`, because rustc warns of parentheses around an argument.
+fn without_parentheses(code: TokenStream) -> TokenStream {
+    let mut tokens = code.clone().into_iter();
+    match (tokens.next(), tokens.next()) {
+        (Some(TokenTree::Group(group)), None) if group.delimiter() == Delimiter::Parenthesis => {
+            group.stream()
+        }
+        _ => code,
     }
 }
 

@@ -25,6 +25,7 @@ impl Scope<'_> {
                 (quote!(#of as i64), Level::Compare)
             }
             (Primitive::Nth, [index, list]) => {
+                self.context.used.copies.record_value(expr);
                 let index = self.value(index);
                 let list = self.elements_of(list);
                 tight(quote!(list::nth(#index, #list)))
@@ -43,11 +44,13 @@ impl Scope<'_> {
                 let map = self.before(&[key], || self.typed(map, Level::Postfix, true));
                 let key = self.looked_at(key);
                 let copy = copies(&expr.ty);
+                self.context.used.copies.record_value(expr);
                 tight(quote!(#map.get(#key) #copy))
             }
             (Primitive::MapFind, [key, map]) => {
                 let key = self.looked_at(key);
                 let map = self.looked_at(map);
+                self.context.used.copies.record_value(expr);
                 tight(quote!(map::find(#key, #map)))
             }
             (Primitive::MapPut, [element, unit, set])
@@ -68,7 +71,10 @@ impl Scope<'_> {
                 let map = self.value(map);
                 tight(quote!(map::remove(#key, #map)))
             }
-            (Primitive::MapEntries, [map]) => tight(self.entries(map, &expr.ty)),
+            (Primitive::MapEntries, [map]) => {
+                self.context.used.copies.record_elements(map);
+                tight(self.entries(map, &expr.ty))
+            }
             (Primitive::SameLists | Primitive::SameBags, [decider, a, b]) => {
                 let decider = applied_parameter(decider, expr.span).unwrap_or(decider);
                 let decider = self.looked_at(decider);

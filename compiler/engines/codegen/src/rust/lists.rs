@@ -87,7 +87,7 @@ impl Scope<'_> {
             }
             ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.parts(to, inner),
             _ => {
-                let source = self.source(expr);
+                let source = self.added_elements(expr);
                 quote!(#to.extend(#source);)
             }
         }
@@ -429,6 +429,7 @@ impl Scope<'_> {
         };
         let (element, source) = match self.reads_any(&fold.tail) {
             true => {
+                self.context.used.copies.record_value(&fold.list);
                 let tail = self.pat(&fold.tail);
                 let list = self.elements_of(&fold.list);
                 (quote!((#element, #tail)), quote!(list::backward(#list)))

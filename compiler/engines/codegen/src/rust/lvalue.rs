@@ -32,6 +32,13 @@ impl Lvalue {
         if self.is_reference { quote!(#code) } else { quote!(&mut #code) }
     }
 
+    /// Returns the vector in this place, which has a list or a bag of the type `ty`.
+    pub fn vector(self, ty: &Ty) -> Self {
+        let Ty::Bag(_) = ty else { return self };
+        let bag = self.code;
+        Self { code: quote!(#bag.as_mut_vec()), is_reference: true }
+    }
+
     /// A direct part of this place of a type. An entry needs a reference to its key.
     pub fn part(
         self,
@@ -43,7 +50,7 @@ impl Lvalue {
         let whole = self.code;
         match selector {
             Selector::Field(at) => {
-                let field = context.names.record(ty).field(at as usize);
+                let field = context.member(ty, at);
                 Self { code: quote!(#whole.#field), is_reference: false }
             }
             Selector::Payload(number) => {
@@ -62,6 +69,9 @@ impl Scope<'_> {
             let code = self.at(place, Level::Postfix);
             return Lvalue { code, is_reference: self.is_reference(place) };
         };
+        if self.own_struct(whole).is_some() {
+            return Lvalue { code: self.at(place, Level::Postfix), is_reference: false };
+        }
         self.lvalue(whole).part(self.context, &whole.ty, selector, key.map(|it| self.looked_at(it)))
     }
 

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use evc_ir::borrows::mutated;
+use evc_ir::place::Root;
 use evc_ir::{
     Action, Binary, Expr, ExprKind, GroupId, Machine, MachineId, ParamId, StateVar, Stmt, StmtKind,
     Trigger, Ty, VarId, visit,
 };
-use proc_macro2::{Ident, TokenStream};
-use quote::quote;
+use proc_macro2::{Ident, Literal, TokenStream};
+use quote::{ToTokens, quote};
 
 use super::Context;
 use super::names::MachineNames;
@@ -31,6 +33,14 @@ impl Context<'_> {
     /// The machine that is installed at locations.
     pub(super) fn root(&self) -> MachineContext<'_> {
         self.machine(self.system.root)
+    }
+
+    /// Returns the name of a record's field, or the index of a tuple's component.
+    pub(super) fn member(&self, ty: &Ty, at: u32) -> TokenStream {
+        if let Ty::Tuple(_) = ty {
+            return Literal::u32_unsuffixed(at).into_token_stream();
+        }
+        self.names.record(ty).field(at as usize).to_token_stream()
     }
 
     /// All machines that may exist, the installed one first.
@@ -105,6 +115,14 @@ impl<'a> MachineContext<'a> {
         }
     }
 
+    /// Returns the name of a field or a component of a variable, such as `epoch` or `0`.
+    pub fn member(self, id: VarId, at: u32) -> TokenStream {
+        if !self.has_own_struct(id) {
+            return self.context.member(&self.machine[id].ty, at);
+        }
+        self.fields(id).get(at as usize).expect("each component has a name").to_token_stream()
+    }
+
     /// The field of a group; `None` if the group never has a machine.
     pub fn group(self, id: GroupId) -> Option<&'a Ident> {
         let name = self.names.groups.get(id.index()).map(|(name, _)| name);
@@ -172,8 +190,10 @@ impl<'a> MachineContext<'a> {
                 }
             });
             visit::each_stmt(&action.body, &mut |stmt| {
-                if let StmtKind::Set(id, _) = stmt.kind {
-                    changed.insert(id);
+                for place in mutated(&self.context.system.procedures, stmt) {
+                    if let Root::After(id) = place.root {
+                        changed.insert(id);
+                    }
                 }
             });
         }

@@ -4,14 +4,13 @@ use evc_base::Span;
 use evc_ir::borrows::mentions;
 use evc_ir::place::{Place, keys};
 use evc_ir::{
-    Edit, Expr, ExprKind, FoldKind, InPlace, LocalId, ProcedureId, Save, StmtKind, visit,
+    Edit, Expr, ExprKind, FoldKind, InPlace, LocalId, Pat, ProcedureId, Save, StmtKind, visit,
 };
 use proc_macro2::TokenStream;
 use quote::quote;
 
-use super::lvalue::Lvalue;
-use super::saves::Change;
 use super::scope::Scope;
+use super::sublists::cutting_function;
 
 impl Scope<'_> {
     pub fn in_place(&self, change: &InPlace, span: Span) -> TokenStream {
@@ -23,6 +22,10 @@ impl Scope<'_> {
                 quote!(#undo #run)
             }
             InPlace::Narrow(_) => TokenStream::new(),
+            InPlace::Declare(pat) => self.declaration(pat),
+            InPlace::Initialise { value, .. } => {
+                self.initialisation(change.initialised_local().expect("it has a local"), value)
+            }
             InPlace::Write { operands, .. } if let Some(fault) = self.fault_in(operands) => {
                 let fault = self.value(fault);
                 quote!(#fault;)
@@ -34,12 +37,34 @@ impl Scope<'_> {
                 quote!(#map.retain(#keeps);)
             }
             InPlace::Write { place, edit, operands, save: Save::Logged } => {
-                self.logged(change, &self.lvalue(place), *edit, operands)
+                self.logged(change, place, *edit, operands)
             }
             InPlace::Write { place, edit, operands, .. } => {
                 let edit = self.edit(place, *edit, operands);
                 quote!(#edit;)
             }
+        }
+    }
+
+    /// Returns `let name;`, if later code reads the local.
+    fn declaration(&self, pat: &Pat) -> TokenStream {
+        if !self.reads_any(pat) {
+            return TokenStream::new();
+        }
+        let name = self.pat(pat);
+        quote!(let #name;)
+    }
+
+    /// Returns `name = value;`. If no code reads the local, only the faults of the value matter.
+    fn initialisation(&self, local: LocalId, value: &Expr) -> TokenStream {
+        if self.reads(local) {
+            let name = self.local(local);
+            let value = self.told(value);
+            quote!(#name = #value;)
+        } else if self.may_fault(value) {
+            self.definition(&Pat::Wild, value)
+        } else {
+            TokenStream::new()
         }
     }
 
@@ -62,15 +87,9 @@ impl Scope<'_> {
     }
 
     /// A write by a method of the undo log.
-    fn logged(
-        &self,
-        write: &InPlace,
-        place: &Lvalue,
-        edit: Edit,
-        operands: &[Expr],
-    ) -> TokenStream {
+    fn logged(&self, write: &InPlace, place: &Expr, edit: Edit, operands: &[Expr]) -> TokenStream {
         let home = write.home(self.context.system, self.procedure).expect("a write has a place");
-        let slot = self.context.saves.logged.get(&Change::new(home, edit));
+        let slot = self.context.saves.logged.get(&self.context.saves.change(home, edit));
         let method = slot.and_then(|slot| slot.methods.get(&edit)).expect("an action runs it");
         let undo = self.undo_at(write).unwrap_or_else(|| self.undo());
         let operands = operands.iter().map(|operand| match (edit, &operand.kind) {
@@ -78,10 +97,12 @@ impl Scope<'_> {
                 let more = more.iter().map(|element| self.fitted(element));
                 quote!([#(#more),*])
             }
-            (Edit::Append, _) => self.source(operand),
+            (Edit::Append, _) => self.added_elements(operand),
             _ => self.fitted(operand),
         });
-        let place = place.borrowed();
+        let changed = self.lvalue(place);
+        let place =
+            if edit == Edit::Assign { changed } else { changed.vector(&place.ty) }.borrowed();
         quote!(#undo.#method(#(#operands,)* #place);)
     }
 
@@ -103,7 +124,10 @@ impl Scope<'_> {
 
     fn edit(&self, place: &Expr, edit: Edit, operands: &[Expr]) -> TokenStream {
         let is_set = self.context.is_set(&place.ty);
-        let changed = self.lvalue(place);
+        let mut changed = self.lvalue(place);
+        if edit == Edit::Prepend {
+            changed = changed.vector(&place.ty);
+        }
         let place = &changed.code;
         match (edit, operands) {
             (Edit::Assign, [value]) => {
@@ -137,8 +161,14 @@ impl Scope<'_> {
                 quote!(#place.push(#last))
             }
             (Edit::Append, [more]) => {
-                let more = self.source(more);
+                let more = self.added_elements(more);
                 quote!(#place.extend(#more))
+            }
+            (_, [count]) if let Some(primitive) = edit.as_cut() => {
+                let cut = cutting_function(primitive);
+                let count = self.value(count);
+                let list = changed.borrowed();
+                quote!(list::#cut(#count, #list))
             }
             _ => panic!("verified IR gives a write its operands"),
         }

@@ -1,6 +1,6 @@
 //! Records: a struct for each type, and the expressions that make them and read their fields.
 
-use evc_ir::{Expr, ExprKind, LocalId, Pat, Ty, Unary, visit};
+use evc_ir::{Expr, ExprKind, LocalId, Pat, Ty, Unary, VarId, visit};
 use proc_macro2::{Delimiter, Group, Ident, TokenStream};
 use quote::{ToTokens, quote};
 
@@ -104,10 +104,21 @@ impl Scope<'_> {
 
     /// The field of a record at a place. A signed record dereferences to its content.
     pub fn field(&self, record: &Expr, at: u32) -> TokenStream {
-        let field = self.context.names.record(&record.ty).field(at as usize);
+        if let Some(variable) = self.own_struct(record) {
+            let field = self.machine().member(variable, at);
+            let place = self.var(variable, matches!(record.kind, ExprKind::After(_)));
+            return quote!(#place.#field);
+        }
+        let field = self.context.member(&record.ty, at);
         let whole = signed(record).filter(|_| self.context.has_shorthands).unwrap_or(record);
         let record = self.typed(whole, Level::Postfix, true);
         quote!(#record.#field)
+    }
+
+    /// Returns the variable that an expression reads, if that is a tuple with a struct of its own.
+    pub fn own_struct(&self, expr: &Expr) -> Option<VarId> {
+        let (ExprKind::When(id) | ExprKind::After(id)) = expr.kind else { return None };
+        self.machine().has_own_struct(id).then_some(id)
     }
 
     /// Like [`Self::pat`], for a value of a type that may be a record.

@@ -2,8 +2,8 @@
 //!
 //! An action changes the state in place, and may fault afterwards. Most values are cheap to copy,
 //! but a copy of a map or list can cost more than the event itself. If only an entry of a map
-//! changes, its old entry is saved instead; if a list only gets elements in front, its old length
-//! is saved.
+//! changes, its old entry is saved instead; if a list only gets elements at one end, its old
+//! length is saved.
 
 pub mod risk;
 
@@ -14,6 +14,7 @@ use proc_macro2::{Literal, TokenStream};
 use quote::{ToTokens, quote};
 
 use super::changes::HALTED;
+use super::copies::has_collection;
 use super::machine_context::MachineContext;
 use super::parts::Parts;
 use super::types;
@@ -27,6 +28,8 @@ enum Change {
     Entry(LocalId),
     /// It adds elements at the front of a list.
     Front,
+    /// It adds elements at the back of a list.
+    Back,
     /// In any other way.
     Any,
 }
@@ -53,6 +56,11 @@ impl Change {
                 }
             }
             ExprKind::Binary(Binary::Cons, _, list) if is_old(list) => Self::Front,
+            ExprKind::Binary(Binary::Append, list, _)
+                if is_old(list) && matches!(list.ty, Ty::List(_)) =>
+            {
+                Self::Back
+            }
             _ => Self::Any,
         }
     }
@@ -65,6 +73,8 @@ struct Kept {
     /// The function that restores the place, if an assignment is not enough. The optional argument
     /// comes between the place and the saved value.
     restore: Option<(TokenStream, Option<TokenStream>)>,
+    /// Whether the whole value is copied, and may have a list or bag.
+    copies_collection: bool,
 }
 
 impl MachineContext<'_> {
@@ -74,7 +84,11 @@ impl MachineContext<'_> {
         let known = Parts::new(action);
         let mut all = Vec::new();
         for var in vars {
-            all.extend(self.kept_of(action, &known, *var)?);
+            let kept = self.kept_of(action, &known, *var)?;
+            if kept.iter().any(|kept| kept.copies_collection) {
+                self.context.used.copies.record_rollback(self.id, action.trigger, *var);
+            }
+            all.extend(kept);
         }
         if all.iter().all(|kept| kept.restore.is_none()) {
             return None;
@@ -101,7 +115,12 @@ impl MachineContext<'_> {
     fn kept_of(self, action: &Action, known: &Parts, var: VarId) -> Option<Vec<Kept>> {
         if var == HALTED {
             let place = quote!(self.halted);
-            return Some(vec![Kept { before: place.clone(), place, restore: None }]);
+            return Some(vec![Kept {
+                before: place.clone(),
+                place,
+                restore: None,
+                copies_collection: false,
+            }]);
         }
         let name = self.names.vars.get(var.index())?;
         let mut values = Vec::new();
@@ -114,7 +133,7 @@ impl MachineContext<'_> {
             let is_old = |part: &Expr| part.kind == ExprKind::When(var);
             let change = values.iter().map(|value| Change::of(value, &is_old));
             let change = change.fold(Change::None, Change::or);
-            let kept = self.kept_at(action, quote!(self.#name), types::is_copy(ty), change);
+            let kept = self.kept_at(action, quote!(self.#name), ty, change);
             return Some(kept.into_iter().collect());
         }
         let mut all = Vec::new();
@@ -127,29 +146,26 @@ impl MachineContext<'_> {
                 _ => Change::Any,
             });
             let change = change.fold(Change::None, Change::or);
-            all.extend(self.kept_at(action, quote!(self.#name.#field), types::is_copy(ty), change));
+            all.extend(self.kept_at(action, quote!(self.#name.#field), ty, change));
         }
         Some(all)
     }
 
     /// The saved part of a place; `None` if it does not change.
-    fn kept_at(
-        self,
-        action: &Action,
-        place: TokenStream,
-        is_copy: bool,
-        change: Change,
-    ) -> Option<Kept> {
+    fn kept_at(self, action: &Action, place: TokenStream, ty: &Ty, change: Change) -> Option<Kept> {
         let (before, restore) = match change {
             Change::None => return None,
-            _ if is_copy => (place.clone(), None),
+            _ if types::is_copy(ty) => (place.clone(), None),
             Change::Entry(key) if let Some(key) = self.local_of_message(action, key) => {
                 (quote!(#place.get(#key).cloned()), Some((quote!(map::restore), Some(key))))
             }
             Change::Front => (quote!(#place.len()), Some((quote!(list::restore), None))),
+            Change::Back => (quote!(#place.len()), Some((quote!(Vec::truncate), None))),
             Change::Entry(_) | Change::Any => (quote!(#place.clone()), None),
         };
-        Some(Kept { place, before, restore })
+        let copies_collection = !matches!(change, Change::Front | Change::Back)
+            && has_collection(self.context.system, ty);
+        Some(Kept { place, before, restore, copies_collection })
     }
 
     /// A reference to the part of a borrowed message that an action binds to a local, if it can

@@ -17,6 +17,8 @@ pub enum Old {
     Entries,
     /// The range of the old elements in a list that has grown.
     Range,
+    /// That range, and the elements that a list has lost at its ends.
+    Ends,
 }
 
 /// A kind of change of the state. Each sorts before those that it [covers](Self::covers).
@@ -48,12 +50,14 @@ pub struct Saves {
     pub logged: BTreeMap<Change, Slot>,
     /// The cursors of the maps around those changes.
     pub cursors: BTreeMap<Place, Cursor>,
+    /// The lists that some logged write shortens.
+    shortened: BTreeSet<Place>,
 }
 
 impl Saves {
     pub fn of(system: &System) -> Self {
         let mut saves = Self::default();
-        let mut taken = Set::default();
+        let mut logged = Vec::new();
         for action in &system[system.root].actions {
             visit::each_stmt_run(system, &action.body, &mut |stmt, owner| {
                 let StmtKind::InPlace(write @ InPlace::Write { save, edit, .. }) = &stmt.kind
@@ -64,11 +68,28 @@ impl Saves {
                 match save {
                     Save::Needless => {}
                     Save::OnEntry => saves.on_entry.extend([home]),
-                    Save::Logged => saves.log(system, home, *edit, &mut taken),
+                    Save::Logged => logged.push((home, *edit)),
                 }
             });
         }
+        let cuts = logged.iter().filter(|(_, edit)| edit.as_cut().is_some());
+        saves.shortened = cuts.map(|(home, _)| home.clone()).collect();
+        let mut taken = Set::default();
+        for (home, edit) in logged {
+            saves.log(system, home, edit, &mut taken);
+        }
         saves
+    }
+
+    /// Returns the kind of change that an edit of a place is. All edits of one list share a record.
+    pub fn change(&self, home: Place, edit: Edit) -> Change {
+        let old = match edit {
+            Edit::Assign => Old::Value,
+            Edit::Insert | Edit::Remove | Edit::ReplaceKey => Old::Entries,
+            Edit::Prepend | Edit::Append if !self.shortened.contains(&home) => Old::Range,
+            Edit::Prepend | Edit::Append | Edit::Take | Edit::Drop => Old::Ends,
+        };
+        Change { home, old }
     }
 
     fn log(&mut self, system: &System, home: Place, edit: Edit, taken: &mut Set) {
@@ -90,15 +111,24 @@ impl Saves {
             let cursor = |map: &_| Cursor { field: name("key_in", map), method: name("in", map) };
             self.cursors.entry(map).or_insert_with_key(cursor);
         }
-        let (field, method) = match edit {
-            Edit::Assign => ("old", "set"),
-            Edit::Insert => ("old_in", "insert_in"),
-            Edit::Remove => ("old_in", "remove_from"),
-            Edit::ReplaceKey => ("old_in", "replace_key_in"),
-            Edit::Prepend => ("old_range_of", "prepend_to"),
-            Edit::Append => ("old_range_of", "append_to"),
+        let change = self.change(home.clone(), edit);
+        let field = match change.old {
+            Old::Value => "old",
+            Old::Entries => "old_in",
+            Old::Range => "old_range_of",
+            Old::Ends => "old_ends_of",
         };
-        let slot = self.logged.entry(Change::new(home.clone(), edit));
+        let method = match edit {
+            Edit::Assign => "set",
+            Edit::Insert => "insert_in",
+            Edit::Remove => "remove_from",
+            Edit::ReplaceKey => "replace_key_in",
+            Edit::Prepend => "prepend_to",
+            Edit::Append => "append_to",
+            Edit::Take => "keep_first_of",
+            Edit::Drop => "remove_first_of",
+        };
+        let slot = self.logged.entry(change);
         let slot =
             slot.or_insert_with(|| Slot { field: name(field, &home), methods: BTreeMap::new() });
         slot.methods.entry(edit).or_insert_with(|| name(method, &home));
@@ -106,15 +136,6 @@ impl Saves {
 }
 
 impl Change {
-    pub fn new(home: Place, edit: Edit) -> Self {
-        let old = match edit {
-            Edit::Assign => Old::Value,
-            Edit::Insert | Edit::Remove | Edit::ReplaceKey => Old::Entries,
-            Edit::Prepend | Edit::Append => Old::Range,
-        };
-        Self { home, old }
-    }
-
     /// The place that it saves.
     pub fn saved(&self) -> Place {
         if self.old == Old::Entries {
@@ -126,7 +147,8 @@ impl Change {
 
     /// Whether it saves all that another one changes, if their keys agree.
     pub fn covers(&self, other: &Self) -> bool {
-        self != other && self.old != Old::Range && other.home.within(&self.saved()).is_some()
+        let saves_whole_values = matches!(self.old, Old::Value | Old::Entries);
+        self != other && saves_whole_values && other.home.within(&self.saved()).is_some()
     }
 }
 

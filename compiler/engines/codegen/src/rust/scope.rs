@@ -289,7 +289,7 @@ impl<'a> Scope<'a> {
 
     /// The slice that an expression is, if it is one.
     pub fn slice(&self, expr: &Expr) -> Option<TokenStream> {
-        let id = self.slices.slice(expr)?;
+        let Some(id) = self.slices.slice(expr) else { return self.sublist(expr) };
         self.note(id, false);
         Some(self.place_of(id))
     }
@@ -544,6 +544,7 @@ impl<'a> Scope<'a> {
                 _ => return,
             };
             seen.push(&part.kind);
+            self.context.used.copies.record_value(part);
             found.push(capture);
         });
         found

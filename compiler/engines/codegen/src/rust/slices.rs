@@ -92,7 +92,10 @@ impl Slices {
             | ExprKind::Unary(Unary::IsEmpty, list)
             | ExprKind::Binary(Binary::Contains, list, _) => vec![list],
             ExprKind::Fold(fold) => vec![&fold.list],
-            ExprKind::Primitive(Primitive::Length | Primitive::Nth, args)
+            ExprKind::Primitive(
+                Primitive::Length | Primitive::Nth | Primitive::Take | Primitive::Drop,
+                args,
+            )
             | ExprKind::Invoke(_, args) => args.iter().collect(),
             _ => Vec::new(),
         };

@@ -168,6 +168,7 @@ impl MachineContext<'_> {
     /// The method that says which machines a message concerns, and what may fault after they have
     /// handled it.
     fn concerned(self) -> TokenStream {
+        self.record_snapshots();
         let wanted = self.key_args();
         let keyed = self.machine.actions.iter().filter(|action| self.finds(action));
         let keyed = keyed.filter(|action| arguments(action) == wanted);
@@ -208,6 +209,19 @@ impl MachineContext<'_> {
         };
         let ty = self.key_type().map(|ty| quote!(<#ty>));
         quote!(fn concerned(#msg: &Self::Msg) -> Concerned #ty { #body })
+    }
+
+    /// Records the events at which its group copies the machine, because a later fault can undo
+    /// them.
+    fn record_snapshots(self) {
+        for action in
+            self.reactions().filter(|action| !action.body.is_empty() && !action.only_begins())
+        {
+            let mut messages = self.messages_at(action.trigger).into_iter();
+            if messages.any(|message| self.risk(message) != Risk::None) {
+                self.context.used.copies.record_snapshot(self.id, action.trigger);
+            }
+        }
     }
 
     /// The arm for a message that contains the key of the machines that it concerns.

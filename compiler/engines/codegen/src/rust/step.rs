@@ -268,6 +268,9 @@ impl MachineContext<'_> {
             });
         }
         // Restores the state after a fault.
+        for var in &torn {
+            self.context.used.copies.record_rollback(self.id, action.trigger, *var);
+        }
         let places = torn.iter().map(|var| match self.names.vars.get(var.index()) {
             Some(name) => (quote!(self.#name), types::is_copy(&self.machine[*var].ty)),
             None => (quote!(self.halted), true),

@@ -17,6 +17,7 @@ use quote::{ToTokens, format_ident, quote};
 use super::lvalue::Lvalue;
 use super::machine_context::MachineContext;
 use super::saves::{self, Change, Cursor, Old, Slot};
+use super::sublists::cutting_function;
 use super::{Context, types};
 
 /// The code for a field of the undo log.
@@ -63,7 +64,13 @@ impl<'a> MachineContext<'a> {
         let var = self.names.vars.get(id.index());
         let mut place = Lvalue { code: quote!(self.#var), is_reference: false };
         let mut keys = keys(home).into_iter().map(|key| quote!(&#key));
-        for (ty, selector) in saves::types(self.context.system, home).into_iter().zip(&home.path) {
+        let mut steps =
+            saves::types(self.context.system, home).into_iter().zip(&home.path).peekable();
+        if let Some((_, Selector::Field(at))) = steps.next_if(|_| self.has_own_struct(id)) {
+            let field = self.member(id, *at);
+            place.code = quote!(self.#var.#field);
+        }
+        for (ty, selector) in steps {
             let key = if *selector == Selector::Entry { keys.next() } else { None };
             place = place.part(self.context, ty, *selector, key);
         }
@@ -170,7 +177,10 @@ impl<'a> MachineContext<'a> {
     fn log_field(self, change: &Change, log: &Ident, field: &Ident) -> Field {
         let saved = change.saved();
         let keys = keys(&saved);
-        let place = self.saved_place(&change.home);
+        let mut place = self.saved_place(&change.home);
+        if change.old == Old::Range {
+            place = place.vector(self.type_of(&change.home));
+        }
         let [assigned, borrowed, list] = [place.assigned(), place.borrowed(), place.code];
         let value = self.context.ty(self.type_of(&saved));
         let (old, write) = match change.old {
@@ -181,6 +191,11 @@ impl<'a> MachineContext<'a> {
             }
             Old::Range => {
                 (quote!((usize, usize)), quote!(#list.drain(..old.0); #list.truncate(old.1);))
+            }
+            Old::Ends => {
+                let element = self.type_of(&saved).element().expect("only a list is shortened");
+                let element = self.context.ty(element);
+                (quote!(list::OldEnds<#element>), quote!(old.restore(#borrowed);))
             }
         };
         if keys.is_empty() {
@@ -211,7 +226,9 @@ impl<'a> MachineContext<'a> {
         let saved = change.saved();
         let ty = self.type_of(&change.home);
         let [first, second] = [0, 1].map(|at| ty.parts().get(at).map(|it| self.context.ty(it)));
-        let ty = self.context.ty(ty);
+        // The caller passes the vector of a bag.
+        let is_vector = matches!(change.old, Old::Range | Old::Ends);
+        let ty = if is_vector { quote!(Vec<#first>) } else { self.context.ty(ty) };
         let key = keys(&saved).pop();
         let is_open = self.has_open_keys(&saved);
         let (operands, write) = match edit {
@@ -249,13 +266,15 @@ impl<'a> MachineContext<'a> {
             Edit::Remove => {
                 (quote!(#key: #first), quote!(let Some(old) = place.remove(&#key) else { return };))
             }
-            Edit::Prepend => {
-                (quote!(new: #first), quote!(let old = (0, place.len()); place.insert(0, new);))
-            }
+            Edit::Prepend => (quote!(new: #first), quote!(place.insert(0, new);)),
             Edit::Append => (
                 quote!(new: impl std::iter::IntoIterator<Item = #first>),
-                quote!(let old = (0, place.len()); place.extend(new);),
+                quote!(place.extend(new);),
             ),
+            Edit::Take | Edit::Drop => {
+                let cut = edit.as_cut().map(cutting_function);
+                (quote!(count: i64), quote!(list::#cut(count, place);))
+            }
         };
         let all = self.logged_key(&saved, tuple(keys(&saved)));
         let save = match (edit, key) {
@@ -263,8 +282,25 @@ impl<'a> MachineContext<'a> {
             (_, Some(_)) => quote!(self.#field.get_or_insert(#all, old)),
             (_, None) => quote!(self.#field.get_or_insert(old)),
         };
-        let shift = (edit == Edit::Prepend).then(|| quote!(.0 += 1));
-        let save = self.unless_covered(change, quote!(#save #shift;));
+        let (before, save) = match change.old {
+            Old::Value | Old::Entries => (write, self.unless_covered(change, quote!(#save;), None)),
+            Old::Range => {
+                let shift = (edit == Edit::Prepend).then(|| quote!(.0 += 1));
+                let save = self.unless_covered(change, quote!(#save #shift;), None);
+                (quote!(let old = (0, place.len()); #write), save)
+            }
+            // The record of the ends makes the change itself, because it takes the removed
+            // elements.
+            Old::Ends => {
+                let recorded = match edit.as_cut().map(cutting_function) {
+                    Some(cut) => quote!(#save.#cut(count, place);),
+                    None if edit == Edit::Prepend => quote!(#save.prepend(new, place);),
+                    None => quote!(#save; #write),
+                };
+                let recorded = quote!(let old = list::OldEnds::of(place); #recorded);
+                (TokenStream::new(), self.unless_covered(change, recorded, Some(write)))
+            }
+        };
         let cursors = change.home.maps().zip(keys(&saved)).map(|(map, key)| {
             let cursor = self.context.saves.cursors.get(&map).map(|cursor| &cursor.field);
             let clone = self.clone_of_keys(&map);
@@ -272,12 +308,18 @@ impl<'a> MachineContext<'a> {
         });
         quote! {
             #[inline]
-            fn #name(&mut self, #operands, place: &mut #ty) { #write #(#cursors)* #save }
+            fn #name(&mut self, #operands, place: &mut #ty) { #before #(#cursors)* #save }
         }
     }
 
-    /// Code that saves a change only if the log does not have a whole around it.
-    fn unless_covered(self, change: &Change, save: TokenStream) -> TokenStream {
+    /// Code that saves a change only if the log does not have a whole around it, and else runs
+    /// `otherwise`.
+    fn unless_covered(
+        self,
+        change: &Change,
+        save: TokenStream,
+        otherwise: Option<TokenStream>,
+    ) -> TokenStream {
         let wholes = self.context.saves.logged.iter().filter(|(whole, _)| whole.covers(change));
         let lacks = wholes.map(|(whole, Slot { field, .. })| match &keys(&whole.saved())[..] {
             [] => quote!(self.#field.is_none()),
@@ -290,14 +332,19 @@ impl<'a> MachineContext<'a> {
             }
         });
         let lacks: Vec<_> = lacks.collect();
-        if lacks.is_empty() { save } else { quote!(if #(#lacks)&&* { #save }) }
+        let otherwise = otherwise.into_iter();
+        if lacks.is_empty() {
+            save
+        } else {
+            quote!(if #(#lacks)&&* { #save } #(else { #otherwise })*)
+        }
     }
 
     /// Whether a key on the way to a place has a type parameter. The Rust type of such a key may
     /// distinguish values that a map takes for equal.
     fn has_open_keys(self, place: &Place) -> bool {
         let is_open = |map: Place| self.context.system.has_type_parameter(self.type_of_keys(&map));
-        self.context.has_key_order && place.maps().any(is_open)
+        self.context.has_revision_3 && place.maps().any(is_open)
     }
 
     /// The key under which the log has the old value of a place, given the tuple of its keys.

@@ -4,13 +4,14 @@
 //! the difference: an assignment to a field, a change of a map entry, or an insertion at the front
 //! of a list.
 
-use evc_ir::{Binary, Expr, ExprKind, Fold, FoldKind, Primitive, Unary, VarId, visit};
+use evc_ir::{Binary, Expr, ExprKind, Fold, FoldKind, Primitive, Sublist, Unary, VarId, visit};
 use proc_macro2::TokenStream;
 use quote::quote;
 
 use super::machine_context::MachineContext;
 use super::parts::Parts;
 use super::scope::Scope;
+use super::sublists::cutting_function;
 use super::types;
 
 /// A place that an update changes.
@@ -159,8 +160,28 @@ impl Scope<'_> {
                     let only = self.value(only);
                     return Some(quote!(#place.push(#only);));
                 }
-                let more = self.source(more);
+                let more = self.added_elements(more);
                 quote!(#place.extend(#more);)
+            }
+            // The library adds to a bag as in `(bag-elements old ++ more)/~`.
+            ExprKind::Unary(Unary::ToBag, list)
+                if let ExprKind::Binary(Binary::Append, bag, more) = &list.kind
+                    && is_old(bag.bare())
+                    && !target.is_named(more)
+                    && !self.may_fault(more) =>
+            {
+                let more = self.added_elements(more);
+                quote!(#place.extend(#more);)
+            }
+            _ if let Some(Sublist { primitive, count, list }) = value.as_sublist() => {
+                let first = if is_old(list) {
+                    TokenStream::new()
+                } else {
+                    self.earlier(target, list, &[count])?
+                };
+                let cut = cutting_function(primitive);
+                let count = self.value(count);
+                quote!(#first list::#cut(#count, &mut #place);)
             }
             ExprKind::Fold(fold) if is_old(&fold.start) && !target.is_read(&fold.step) => {
                 self.looped(target, fold, value)?

@@ -73,6 +73,15 @@ impl Compiler<'_> {
                 }
                 (index, list) => Err(neither(&[index, list], &ill_typed)),
             }),
+            Primitive::Take | Primitive::Drop => {
+                let sublist = if primitive == Primitive::Take { list::take } else { list::drop };
+                Box::new(move |frame| match (a(frame)?, b(frame)?) {
+                    (Value::Int(count), Value::List(elements)) => {
+                        Ok(Value::list(sublist(count, &elements).iter().cloned()))
+                    }
+                    (count, list) => Err(neither(&[count, list], &ill_typed)),
+                })
+            }
             Primitive::FromUpto => Box::new(move |frame| match (a(frame)?, b(frame)?) {
                 (Value::Int(from), Value::Int(to)) => Ok(Value::list((from..to).map(Value::Int))),
                 (from, to) => Err(neither(&[from, to], &ill_typed)),

@@ -1,11 +1,12 @@
 //! The state of the transformation, and the statements that its steps make and recognise.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 
 use super::origins::Origins;
-use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive};
+use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive, Unary};
 use crate::place::{Place, Root};
 use crate::recursion::Recursion;
 use crate::simplify::ANONYMOUS;
@@ -14,14 +15,14 @@ use crate::system::{Edit, InPlace, Local, LocalId, Procedure, Save, Stmt, StmtKi
 use crate::ty::Ty;
 use crate::visit;
 
-/// The partial places that code may have.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The places and edits that code may have. An older runtime lacks the methods for some.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reach {
     /// Only the payloads of data types, which need nothing of the runtime.
     DataTypes,
     /// Also those of disjoint unions, and the entries of maps. An entry keeps its old key.
     Entries,
-    /// Also the keys of these entries.
+    /// Also the keys of these entries, sublists, and the edits of bags.
     All,
 }
 
@@ -115,16 +116,23 @@ pub(super) fn assignment(place: &Expr, value: Expr) -> Stmt {
     write(place, Edit::Assign, vec![value])
 }
 
-/// A value as the change of an earlier map or list.
+/// A value as the change of an earlier map, list or bag.
 pub(super) struct Edited<'e> {
-    pub earlier: &'e Expr,
+    pub earlier: Cow<'e, Expr>,
     pub edit: Edit,
     pub operands: Vec<Expr>,
 }
 
 impl<'e> Edited<'e> {
-    pub fn of(system: &System, value: &'e Expr) -> Option<Self> {
-        let edit = match (&value.kind, &value.ty) {
+    pub fn of(program: &Program<'_>, value: &'e Expr) -> Option<Self> {
+        let system = program.system;
+        let is_bag = matches!(value.ty, Ty::Bag(_));
+        if is_bag && program.reach < Reach::All {
+            return None;
+        }
+        // The library adds to a bag as in `(bag-elements old ++ more)/~`.
+        let changed = if is_bag { value.bare() } else { value };
+        let edit = match (&changed.kind, &value.ty) {
             // An equal key with a bag in another order would replace the key that an undo needs.
             (_, Ty::Map(key, _)) if system.any_type(key, &mut |it| matches!(it, Ty::Bag(_))) => {
                 return None;
@@ -132,13 +140,26 @@ impl<'e> Edited<'e> {
             (ExprKind::Primitive(Primitive::MapPut, _), _) => Edit::Insert,
             (ExprKind::Primitive(Primitive::MapRemove, _), _) => Edit::Remove,
             (ExprKind::Binary(Binary::Cons, ..), _) => Edit::Prepend,
-            (ExprKind::Binary(Binary::Append, ..), Ty::List(_)) => Edit::Append,
+            (ExprKind::Binary(Binary::Append, ..), _) => Edit::Append,
+            (ExprKind::Primitive(Primitive::Take, _), _) => Edit::Take,
+            (ExprKind::Primitive(Primitive::Drop, _), _) => Edit::Drop,
             _ => return None,
         };
-        let mut parts = visit::parts(value);
+        let mut parts = visit::parts(changed);
         let earlier = if edit == Edit::Append { parts.remove(0) } else { parts.pop()? };
+        let earlier = if is_bag { as_bag(earlier, &value.ty) } else { Cow::Borrowed(earlier) };
         Some(Self { earlier, edit, operands: parts.into_iter().cloned().collect() })
     }
+}
+
+/// Returns a list or bag as a bag, of the type `ty`.
+fn as_bag<'e>(elements: &'e Expr, ty: &Ty) -> Cow<'e, Expr> {
+    let elements = elements.bare();
+    if elements.ty == *ty {
+        return Cow::Borrowed(elements);
+    }
+    let converted = ExprKind::Unary(Unary::ToBag, elements.clone().into());
+    Cow::Owned(Expr::new(converted, ty.clone(), elements.span))
 }
 
 /// The place and the value of an assignment.

@@ -4,18 +4,23 @@
 //! `let x = e; …; p := x` becomes `p := e; let x = p; …` if that assignment is the next access to
 //! `p` on every path. In the same way, `let b = e; …; emit b` becomes `emit e; …` if no path sends
 //! anything before `b`. So the order of the writes to a place never changes, nor that of the sends.
+//!
+//! The same holds for the components of a tuple. If `x` is stored, `let (x, y) = if c then (a, b)
+//! else …` becomes `let y; if c { p := a; y = b } else …`.
 
 use std::slice;
 
 use super::body::{
-    Binding, Body, as_assignment, as_emission, definition, name_of, place, replace_root,
+    Binding, Body, as_assignment, as_emission, definition, fresh, name_of, place, replace_root,
 };
 use super::expand::Destination;
 use super::footprint::{Footprint, pull};
 use super::partial::container;
 use crate::expr::{Expr, ExprKind, Pat};
 use crate::place::Root;
-use crate::system::{LocalId, Stmt, StmtKind};
+use crate::simplify::ANONYMOUS;
+use crate::system::{InPlace, LocalId, Stmt, StmtKind};
+use crate::ty::Ty;
 use crate::{locals, moves, visit};
 
 /// The uses of a definition that can be coalesced.
@@ -83,7 +88,9 @@ impl Body<'_, '_> {
     /// The replacement for a definition and the statements after it.
     fn coalesced(&mut self, stmt: &Stmt, rest: &[Stmt]) -> Option<Vec<Stmt>> {
         let StmtKind::Let(pat, value) = &stmt.kind else { return None };
-        let uses = self.uses(pat, value, rest)?;
+        let Some(uses) = self.uses(pat, value, rest) else {
+            return self.merge_components(pat, value, rest);
+        };
         // A later write spares the branches a copy of the earlier version, but repeats code.
         let is_earlier =
             |id: &LocalId| self.locals.get(id.index()).is_some_and(|it| it.ty.is_large_record());
@@ -93,21 +100,28 @@ impl Body<'_, '_> {
             true => self.sunk(stmt, rest).or_else(|| self.merged(&uses, value, rest)),
             false => self.merged(&uses, value, rest).or_else(|| self.sunk(stmt, rest)),
         };
-        coalesced.or_else(|| {
-            // Other sends and writes may be in the way, but not depend on the definition.
-            let mut stmts = [slice::from_ref(stmt), rest].concat();
-            let mut at = 0;
-            for last in 1..stmts.len() {
-                at += usize::from(pull(
-                    self.program,
-                    stmts.get_mut(at..=last)?,
-                    Footprint::depends_on,
-                ));
-            }
-            let merged = self.merged(&uses, value, stmts.get(at + 1..)?)?;
-            stmts.truncate(at);
-            Some([stmts, merged].concat())
-        })
+        coalesced
+            .or_else(|| self.merged_after_others(&uses, stmt, value, rest))
+            // The state of a step can still change in place if its instructions have to wait.
+            .or_else(|| self.merge_components(pat, value, rest))
+    }
+
+    /// Merges a definition after the sends and writes that are in its way but do not depend on it.
+    fn merged_after_others(
+        &mut self,
+        uses: &Uses,
+        stmt: &Stmt,
+        value: &Expr,
+        rest: &[Stmt],
+    ) -> Option<Vec<Stmt>> {
+        let mut stmts = [slice::from_ref(stmt), rest].concat();
+        let mut at = 0;
+        for last in 1..stmts.len() {
+            at += usize::from(pull(self.program, stmts.get_mut(at..=last)?, Footprint::depends_on));
+        }
+        let merged = self.merged(uses, value, stmts.get(at + 1..)?)?;
+        stmts.truncate(at);
+        Some([stmts, merged].concat())
     }
 
     fn uses(&self, pat: &Pat, value: &Expr, rest: &[Stmt]) -> Option<Uses> {
@@ -123,16 +137,86 @@ impl Body<'_, '_> {
             }
             Pat::Tuple(_) | Pat::Wild => return None,
         };
-        let mut stored = None;
-        visit::each_stmt(rest, &mut |stmt| {
-            if let Some((place, assigned)) = as_assignment(stmt)
-                && assigned.kind == ExprKind::Local(state)
-                && (is_step || self.origins.has(value, place))
-            {
-                stored.get_or_insert_with(|| (state, place.clone()));
+        let home = first_home(rest, state, &|place| is_step || self.origins.has(value, place))?;
+        Some(Uses { stored: Some((state, home)), sent })
+    }
+
+    /// Brings the components of a tuple to the places in which `rest` stores them. The branches of
+    /// the tuple initialise the locals of the other components.
+    fn merge_components(&mut self, pat: &Pat, tuple: &Expr, rest: &[Stmt]) -> Option<Vec<Stmt>> {
+        let (Pat::Tuple(pats), Ty::Tuple(types)) = (pat, &tuple.ty) else { return None };
+        let mut defined = Vec::new();
+        visit::bound(pat, &mut |local| defined.push(local));
+        let mut rest = rest.to_vec();
+        let mut homes = Vec::new();
+        for (pat, ty) in pats.iter().zip(types.iter()) {
+            let home = match pat {
+                Pat::Local(local) if !ty.is_plain() => self.take_home(*local, &defined, &mut rest),
+                Pat::Local(_) | Pat::Wild | Pat::Tuple(_) => None,
+            };
+            homes.push(home);
+        }
+        if homes.iter().all(Option::is_none) {
+            return None;
+        }
+        let mut declarations = Vec::new();
+        let mut targets = Vec::new();
+        for ((pat, ty), home) in pats.iter().zip(types.iter()).zip(&homes) {
+            let span = tuple.span;
+            let local = match (pat, home) {
+                (_, Some(home)) => {
+                    rest.insert(0, definition(pat.clone(), home.clone()));
+                    targets.push(home.clone());
+                    continue;
+                }
+                (Pat::Local(local), None) => *local,
+                (Pat::Wild | Pat::Tuple(_), None) => fresh(&mut self.locals, ANONYMOUS.into(), ty),
+            };
+            let read = Expr::new(ExprKind::Local(local), ty.clone(), span);
+            if let Pat::Tuple(_) = pat {
+                rest.insert(0, definition(pat.clone(), read.clone()));
             }
+            let kind = StmtKind::InPlace(InPlace::Declare(Pat::Local(local)));
+            declarations.push(Stmt { kind, span });
+            targets.push(read);
+        }
+        let destinations = targets.iter().zip(&homes).map(|(target, home)| match home {
+            Some(_) => Destination::Place(target),
+            None => Destination::Local(target),
         });
-        stored.is_some().then_some(Uses { stored, sent })
+        let destinations: Vec<_> = destinations.collect();
+        let expanded = self.expand(Destination::Components(&destinations), tuple)?;
+        Some([declarations, expanded, rest].concat())
+    }
+
+    /// Returns the place of which a local is the next version, and removes its assignment from
+    /// `rest`. `defined` are the locals that get their values together with this one.
+    fn take_home(&self, local: LocalId, defined: &[LocalId], rest: &mut Vec<Stmt>) -> Option<Expr> {
+        let home = first_home(rest, local, &|place| self.origins.local_has(local, place))?;
+        *rest = self.without_assignment(rest.clone(), local, &home, defined)?;
+        Some(home)
+    }
+
+    /// Returns a block without the assignment of a local to its home, if that is the first access
+    /// to the home on all paths. The keys of the home must be known before the locals `defined`.
+    fn without_assignment(
+        &self,
+        mut block: Vec<Stmt>,
+        local: LocalId,
+        home: &Expr,
+        defined: &[LocalId],
+    ) -> Option<Vec<Stmt>> {
+        let is_it = |stmt: &Stmt| {
+            as_assignment(stmt)
+                .is_some_and(|(to, it)| to.is_same(home) && it.kind == ExprKind::Local(local))
+        };
+        let changed = container(place(home));
+        let mut unbound = defined.to_vec();
+        locals::bound_in_block(&block, &mut |local| unbound.push(local));
+        let lacks_key = moves::free(home).iter().any(|local| unbound.contains(local));
+        let is_first =
+            !lacks_key && self.remove_first(&mut block, &|it| it.touches(&changed), &is_it);
+        is_first.then_some(block)
     }
 
     /// Moves a definition that cannot fault into the branches that read it. It copies only a
@@ -175,17 +259,7 @@ impl Body<'_, '_> {
             rest = self.without_emission(rest, sent)?;
         }
         if let Some((state, home)) = &uses.stored {
-            let is_it = |stmt: &Stmt| {
-                as_assignment(stmt)
-                    .is_some_and(|(to, it)| to.is_same(home) && it.kind == ExprKind::Local(*state))
-            };
-            let changed = container(place(home));
-            let mut unbound = vec![*state];
-            locals::bound_in_block(&rest, &mut |local| unbound.push(local));
-            let lacks_key = moves::free(home).iter().any(|local| unbound.contains(local));
-            if lacks_key || !self.remove_first(&mut rest, &|it| it.touches(&changed), &is_it) {
-                return None;
-            }
+            rest = self.without_assignment(rest, *state, home, &[*state])?;
             rest.insert(0, definition(Pat::Local(*state), home.clone()));
             to = if uses.sent.is_some() {
                 Destination::Step(home)
@@ -224,4 +298,23 @@ impl Body<'_, '_> {
                 .into_iter()
                 .all(|it| self.remove_first(it, is_relevant, is_expected))
     }
+}
+
+/// Returns the first place to which a block assigns a local, among the places that it
+/// `is_version_of`.
+fn first_home(
+    block: &[Stmt],
+    local: LocalId,
+    is_version_of: &dyn Fn(&Expr) -> bool,
+) -> Option<Expr> {
+    let mut home = None;
+    visit::each_stmt(block, &mut |stmt| {
+        if let Some((place, assigned)) = as_assignment(stmt)
+            && assigned.kind == ExprKind::Local(local)
+            && is_version_of(place)
+        {
+            home.get_or_insert_with(|| place.clone());
+        }
+    });
+    home
 }

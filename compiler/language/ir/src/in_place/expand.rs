@@ -21,7 +21,6 @@ use crate::simplify::handlers::sending;
 use crate::system::{
     FunctionId, InPlace, Procedure, ProcedureId, Resident, Stmt, StmtKind, Target,
 };
-use crate::ty::Ty;
 use crate::{moves, visit};
 
 /// The use of a value.
@@ -33,13 +32,17 @@ pub(super) enum Destination<'e> {
     Sent,
     /// It is a step: its state is assigned to this place, and its instructions are sent.
     Step(&'e Expr),
+    /// It initialises this declared local.
+    Local(&'e Expr),
+    /// It is a tuple, whose components have these destinations.
+    Components(&'e [Destination<'e>]),
 }
 
 impl<'e> Destination<'e> {
     pub fn place(self) -> Option<&'e Expr> {
         match self {
             Self::Place(place) | Self::Step(place) => Some(place),
-            Self::Sent => None,
+            Self::Sent | Self::Local(_) | Self::Components(_) => None,
         }
     }
 }
@@ -51,6 +54,7 @@ impl Body<'_, '_> {
         self.expand_block(&mut block);
         self.coalesce(&mut block);
         self.narrow(&mut block);
+        self.divide_tuple_assignments(&mut block);
         self.remove_snapshots(&mut block);
         write_containers(self.program.system, &mut block);
         replace_keys(self.program, &mut block);
@@ -82,21 +86,27 @@ impl Body<'_, '_> {
         match to {
             Destination::Place(place) => vec![assignment(place, value.clone())],
             Destination::Sent => vec![emission(&mut self.locals, value.clone())],
-            Destination::Step(place) => {
-                let mut pats = Vec::new();
-                let mut uses = Vec::new();
-                for (to, ty) in
-                    [Destination::Place(place), Destination::Sent].into_iter().zip(value.ty.parts())
-                {
-                    let part = fresh(&mut self.locals, ANONYMOUS.into(), ty);
-                    pats.push(Pat::Local(part));
-                    uses.extend(
-                        self.copy(to, &Expr::new(ExprKind::Local(part), ty.clone(), value.span)),
-                    );
-                }
-                [vec![definition(Pat::Tuple(pats), value.clone())], uses].concat()
+            Destination::Local(local) => {
+                let change = InPlace::Initialise { local: local.clone(), value: value.clone() };
+                vec![Stmt { kind: StmtKind::InPlace(change), span: value.span }]
             }
+            Destination::Step(place) => {
+                self.copy_components(&[Destination::Place(place), Destination::Sent], value)
+            }
+            Destination::Components(destinations) => self.copy_components(destinations, value),
         }
+    }
+
+    /// The statements that build a tuple, and then bring each component to its destination.
+    pub fn copy_components(&mut self, destinations: &[Destination<'_>], tuple: &Expr) -> Vec<Stmt> {
+        let mut pats = Vec::new();
+        let mut uses = Vec::new();
+        for (to, ty) in destinations.iter().zip(tuple.ty.parts()) {
+            let part = fresh(&mut self.locals, ANONYMOUS.into(), ty);
+            pats.push(Pat::Local(part));
+            uses.extend(self.copy(*to, &Expr::new(ExprKind::Local(part), ty.clone(), tuple.span)));
+        }
+        [vec![definition(Pat::Tuple(pats), tuple.clone())], uses].concat()
     }
 
     /// The statements that bring a value to a destination without building it, if there are some.
@@ -107,6 +117,7 @@ impl Body<'_, '_> {
             return None;
         }
         let kind = match (&value.kind, to) {
+            (_, Destination::Local(_)) => return None,
             (ExprKind::Let(pat, part, body), _) => {
                 let first = definition(pat.clone(), (**part).clone());
                 return Some([vec![first], self.deliver(to, body)].concat());
@@ -118,6 +129,11 @@ impl Body<'_, '_> {
                 let arms = arms.iter().map(|(shape, arm)| (shape.clone(), self.deliver(to, arm)));
                 StmtKind::Case((**matched).clone(), arms.collect())
             }
+            (ExprKind::Tuple(parts), Destination::Components(destinations)) => {
+                let pairs = destinations.iter().zip(parts);
+                return Some(pairs.flat_map(|(to, part)| self.deliver(*to, part)).collect());
+            }
+            (_, Destination::Components(_)) => return None,
             (ExprKind::Invoke(id, args), _) => return self.call(to, *id, args, value),
             (ExprKind::Fold(fold), _) if self.is_filter(fold) => return None,
             (ExprKind::Fold(fold), _) => return self.fold(to, fold),
@@ -135,16 +151,17 @@ impl Body<'_, '_> {
     }
 
     fn update(&mut self, place: &Expr, value: &Expr) -> Option<Vec<Stmt>> {
-        if let (ExprKind::Tuple(_), Ty::Record(..)) = (&value.kind, &value.ty) {
-            return self.update_record(place, value);
+        if let ExprKind::Tuple(_) = value.kind {
+            let has_places = value.ty.fields().is_some() || value.ty.is_large_tuple();
+            return if has_places { self.update_record(place, value) } else { None };
         }
         if let Some((number, payload)) = self.program.system.construction(value) {
             let part = place.clone().payload(number, &payload.ty);
             let is_reached = self.program.reaches(&place.ty, &part.ty);
             return is_reached.then(|| self.deliver(Destination::Place(&part), payload));
         }
-        let Edited { earlier, edit, operands } = Edited::of(self.program.system, value)?;
-        let mut stmts = self.deliver(Destination::Place(place), earlier);
+        let Edited { earlier, edit, operands } = Edited::of(self.program, value)?;
+        let mut stmts = self.deliver(Destination::Place(place), &earlier);
         match &operands[..] {
             [key, new] if self.program.reaches(&place.ty, &new.ty) && self.program.is_key(key) => {
                 let entry = place.clone().entry(key.clone(), &new.ty);

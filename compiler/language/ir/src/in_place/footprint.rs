@@ -53,6 +53,9 @@ impl Footprint {
                     all.acts = true;
                     all.writes.push(Root::After(*var).into());
                 }
+                StmtKind::InPlace(change @ InPlace::Initialise { .. }) => {
+                    all.binds.extend(change.initialised_local());
+                }
                 StmtKind::InPlace(InPlace::Narrow(to)) => all.writes.push(container(place(to))),
                 StmtKind::InPlace(_) if let Some((to, _)) = as_assignment(stmt) => {
                     all.writes.push(container(place(to)));

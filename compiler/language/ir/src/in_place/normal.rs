@@ -1,35 +1,47 @@
 //! The normal form of definitions, in functions and in the actions of the installed machine.
 //!
 //! - A step is always taken apart into its state and its instructions.
-//! - No local names a place, or the joined instructions of other locals.
+//! - No local names a place, a sublist of one, or the joined instructions of other locals.
 //! - A lookup or a list that only one match or loop reads stands in that match or loop.
 //! - A constant record that is read once, such as the default of a lookup, stands where it is read.
 //!
 //! [`verify::normal_form`](crate::verify::normal_form) checks the result in every build.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::body::{definition, fresh, name_of};
 use crate::expr::{Binary, Expr, ExprKind, FoldKind, Pat, Primitive, Unary};
+use crate::simplify::ANONYMOUS;
 use crate::summaries::Summaries;
-use crate::system::{Local, LocalId, Stmt, StmtKind, System};
+use crate::system::{Action, Function, Local, LocalId, Stmt, StmtKind, System, VarId};
 use crate::visit;
 
 /// Brings a system into the form that [`transform`](super::transform) needs. Its meaning stays.
-pub fn normalise(system: &mut System) {
+/// The `variables` are updated in place.
+pub fn normalise(system: &mut System, variables: &BTreeSet<VarId>) {
     let summaries = &Summaries::of(&system.functions);
     for function in &mut system.functions {
         let mut uses = Uses::default();
         uses.expr(&function.body, Depth::default());
-        let locals = &mut function.locals;
-        Normaliser { summaries, uses, locals, values: BTreeMap::new() }.expr(&mut function.body);
+        Normaliser::new(summaries, variables, uses, &mut function.locals).expr(&mut function.body);
     }
     let root = system.machines.get_mut(system.root.index()).expect("a system has its root");
     for action in &mut root.actions {
         let mut uses = Uses::default();
         uses.block(&action.body, Depth::default());
-        let locals = &mut action.locals;
-        Normaliser { summaries, uses, locals, values: BTreeMap::new() }.block(&mut action.body);
+        Normaliser::new(summaries, variables, uses, &mut action.locals).block(&mut action.body);
+    }
+}
+
+/// Does the same without moving any value to its only read, for which it would need the uses.
+pub fn substitute_trivial_definitions(system: &mut System, variables: &BTreeSet<VarId>) {
+    let summaries = &Summaries::of(&system.functions);
+    for Function { locals, body, .. } in &mut system.functions {
+        Normaliser::new(summaries, variables, Uses::default(), locals).expr(body);
+    }
+    let root = system.machines.get_mut(system.root.index()).expect("a system has its root");
+    for Action { locals, body, .. } in &mut root.actions {
+        Normaliser::new(summaries, variables, Uses::default(), locals).block(body);
     }
 }
 
@@ -112,13 +124,24 @@ impl Uses {
 
 struct Normaliser<'a> {
     summaries: &'a Summaries,
+    /// The variables that are updated in place.
+    variables: &'a BTreeSet<VarId>,
     uses: Uses,
     locals: &'a mut Vec<Local>,
     /// The values of the locals whose definitions are gone.
     values: BTreeMap<LocalId, Expr>,
 }
 
-impl Normaliser<'_> {
+impl<'a> Normaliser<'a> {
+    fn new(
+        summaries: &'a Summaries,
+        variables: &'a BTreeSet<VarId>,
+        uses: Uses,
+        locals: &'a mut Vec<Local>,
+    ) -> Self {
+        Self { summaries, variables, uses, locals, values: BTreeMap::new() }
+    }
+
     fn block(&mut self, block: &mut Vec<Stmt>) {
         for mut stmt in std::mem::take(block) {
             visit::exprs_mut(&mut stmt).into_iter().for_each(|expr| self.expr(expr));
@@ -176,17 +199,19 @@ impl Normaliser<'_> {
     }
 
     /// The definitions that remain of one whose value is in normal form.
-    fn define(&mut self, mut pat: Pat, value: Expr) -> Vec<(Pat, Expr)> {
+    fn define(&mut self, mut pat: Pat, mut value: Expr) -> Vec<(Pat, Expr)> {
         if let Pat::Local(id) = pat
-            && (is_trivial(&value) || self.moves_to_read(id, &value))
+            && (self.is_trivial(&value) || self.moves_to_read(id, &value))
         {
+            let mut counts = Vec::new();
+            self.name_counts(&mut value, &mut counts);
             self.values.insert(id, value);
-            return Vec::new();
+            return counts;
         }
         let (pats, parts) = match (&pat, &value.kind) {
             (Pat::Wild, _) if !self.summaries.may_fault(&value) => return Vec::new(),
             (Pat::Tuple(pats), ExprKind::Tuple(parts)) => (pats, parts.clone()),
-            (Pat::Tuple(pats), _) if value.is_path() && value.ty.is_large_record() => {
+            (Pat::Tuple(pats), _) if self.has_places(&value) => {
                 (pats, (0..pats.len()).map(|at| value.clone().field(at)).collect())
             }
             _ => {
@@ -195,6 +220,48 @@ impl Normaliser<'_> {
             }
         };
         pats.iter().zip(parts).flat_map(|(pat, part)| self.define(pat.clone(), part)).collect()
+    }
+
+    /// Gives a local to each computed count of a sublist, so that its reads do not repeat it.
+    fn name_counts(&mut self, sublist: &mut Expr, definitions: &mut Vec<(Pat, Expr)>) {
+        let ExprKind::Primitive(Primitive::Take | Primitive::Drop, args) = &mut sublist.kind else {
+            return;
+        };
+        let [count, list] = &mut args[..] else { panic!("a primitive has its arguments") };
+        self.name_counts(list, definitions);
+        if !count.is_path() {
+            let local = fresh(self.locals, ANONYMOUS.into(), &count.ty);
+            let read = Expr::new(ExprKind::Local(local), count.ty.clone(), count.span);
+            definitions.push((Pat::Local(local), std::mem::replace(count, read)));
+        }
+    }
+
+    /// Whether the parts of a value are better read where they are than taken out by a pattern.
+    /// That holds for each large record, and for a large tuple that is a variable or a field.
+    fn has_places(&self, value: &Expr) -> bool {
+        let is_stored_tuple = value.ty.is_large_tuple()
+            && !matches!(value.kind, ExprKind::Local(_))
+            && self.is_trivial(value);
+        is_stored_tuple || value.is_path() && value.ty.is_large_record()
+    }
+
+    /// Whether a value costs nothing where it is read, apart from the counts of sublists.
+    fn is_trivial(&self, value: &Expr) -> bool {
+        match &value.kind {
+            ExprKind::Local(_) => true,
+            ExprKind::When(var) | ExprKind::After(var) => {
+                value.ty.is_large_record() || self.variables.contains(var)
+            }
+            ExprKind::Unary(Unary::Field(_), record) => self.is_trivial(record),
+            _ if let Some(sublist) = value.as_sublist() => self.is_trivial(sublist.list),
+            _ if !value.ty.is_instructions() => false,
+            ExprKind::Bag(parts) | ExprKind::List(parts) => parts.is_empty(),
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.is_trivial(inner),
+            ExprKind::Binary(Binary::Append, first, second) => {
+                self.is_trivial(first) && self.is_trivial(second)
+            }
+            _ => false,
+        }
     }
 
     /// Whether the value of a local can move to its only read.
@@ -235,19 +302,5 @@ fn is_constant(value: &Expr) -> bool {
             visit::parts(value).into_iter().all(is_constant)
         }
         _ => value.is_literal(),
-    }
-}
-
-/// Whether a value costs nothing where it is read.
-fn is_trivial(value: &Expr) -> bool {
-    match &value.kind {
-        ExprKind::Local(_) => true,
-        ExprKind::When(_) | ExprKind::After(_) => value.ty.is_large_record(),
-        ExprKind::Unary(Unary::Field(_), record) => is_trivial(record),
-        _ if !value.ty.is_instructions() => false,
-        ExprKind::Bag(parts) | ExprKind::List(parts) => parts.is_empty(),
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => is_trivial(inner),
-        ExprKind::Binary(Binary::Append, first, second) => is_trivial(first) && is_trivial(second),
-        _ => false,
     }
 }

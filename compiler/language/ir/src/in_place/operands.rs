@@ -5,6 +5,7 @@ use crate::borrows::{mentions, mutated};
 use crate::expr::{Expr, ExprKind, Primitive};
 use crate::simplify::ANONYMOUS;
 use crate::system::{Edit, InPlace, Local, LocalId, Save, Stmt, StmtKind, System};
+use crate::ty::Ty;
 use crate::visit;
 
 /// Separates such operands from their statements.
@@ -37,7 +38,9 @@ fn separate_in(system: &System, block: &mut Vec<Stmt>, locals: &mut Vec<Local>) 
                 // undo log gets it after them.
                 let is_early = *save != Save::Logged && body::place(place).is_partial();
                 let is_borrowed = match edit {
-                    Edit::Assign => false,
+                    // The functions that cut a list take that list last.
+                    Edit::Assign | Edit::Take | Edit::Drop => false,
+                    Edit::Prepend if matches!(place.ty, Ty::Bag(_)) => true,
                     Edit::Insert | Edit::Prepend => is_early,
                     Edit::Remove | Edit::ReplaceKey | Edit::Append => true,
                 };

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive, Shape};
+use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive, Shape, Unary};
 use crate::lookup::{Lookup, payloads};
 use crate::place::{Place, Projection, Selector};
 use crate::system::{Function, LocalId, Stmt, StmtKind, System};
@@ -28,6 +28,15 @@ pub(super) fn threaded(function: &Function) -> Option<LocalId> {
         });
         reads
     })
+}
+
+/// Returns the component at an index of each tuple that a branch of an expression writes out.
+fn components_of_results(value: &Expr, at: usize) -> Vec<&Expr> {
+    let tuples = value.results().into_iter().filter_map(|result| match &result.kind {
+        ExprKind::Tuple(components) => Some(components),
+        _ => None,
+    });
+    tuples.filter_map(|components| components.get(at)).collect()
 }
 
 /// The origins of the locals of an action or a procedure.
@@ -80,13 +89,30 @@ impl<'s> Origins<'s> {
     }
 
     pub fn bind(&mut self, pat: &Pat, value: &Expr) {
-        let state = match pat {
-            Pat::Tuple(pats) if value.ty.state_of_step().is_some() => pats.first(),
-            _ => Some(pat),
-        };
-        if let Some(Pat::Local(local)) = state {
-            self.of(value).into_iter().for_each(|origin| self.insert(*local, origin));
+        match pat {
+            Pat::Wild => {}
+            Pat::Local(local) => {
+                for origin in self.of(value) {
+                    self.insert(*local, origin);
+                }
+            }
+            Pat::Tuple(pats) if value.ty.state_of_step().is_some() => {
+                self.bind(pats.first().expect("a step has a state"), value);
+            }
+            Pat::Tuple(pats) => {
+                for (at, pat) in pats.iter().enumerate() {
+                    for component in components_of_results(value, at) {
+                        self.bind(pat, component);
+                    }
+                }
+            }
         }
+    }
+
+    /// Whether a local may hold a version of a place.
+    pub fn local_has(&self, local: LocalId, place: &Expr) -> bool {
+        let origins = self.locals.get(&local);
+        Place::of(place).zip(origins).is_some_and(|(place, origins)| origins.contains(&place))
     }
 
     /// Whether a value, or the state of a step, may be a version of a place.
@@ -116,15 +142,18 @@ impl<'s> Origins<'s> {
             _ if let Some(lookup) = Lookup::of(self.system, result) => {
                 return self.of(&lookup.place);
             }
-            ExprKind::Tuple(parts) if result.ty.fields().is_some() => {
+            ExprKind::Tuple(parts) if result.ty.state_of_step().is_some() => parts.first(),
+            ExprKind::Tuple(parts) => {
                 let fields = parts.iter().zip((0..).map(Selector::Field));
                 return fields.flat_map(|(part, field)| self.around(part, field)).collect();
             }
-            ExprKind::Tuple(parts) if result.ty.state_of_step().is_some() => parts.first(),
-            ExprKind::Primitive(Primitive::MapPut | Primitive::MapRemove, args) => args.last(),
-            ExprKind::Binary(Binary::Cons, _, list) | ExprKind::Binary(Binary::Append, list, _) => {
-                Some(&**list)
-            }
+            ExprKind::Primitive(
+                Primitive::MapPut | Primitive::MapRemove | Primitive::Take | Primitive::Drop,
+                args,
+            ) => args.last(),
+            ExprKind::Binary(Binary::Cons, _, list)
+            | ExprKind::Binary(Binary::Append, list, _)
+            | ExprKind::Unary(Unary::ToBag | Unary::ToList, list) => Some(&**list),
             ExprKind::Fold(fold) => Some(&fold.start),
             ExprKind::Invoke(id, args) => {
                 threaded(&self.system[*id]).and_then(|param| args.get(param.index()))

@@ -20,7 +20,7 @@ impl Program<'_> {
         let is_possible = match whole {
             // A recursive function would need a procedure for each depth.
             Ty::Named(_) => !self.system.any_type(part, &mut |inner| inner == whole),
-            _ => self.reach != Reach::DataTypes,
+            _ => self.reach >= Reach::Entries,
         };
         is_possible && !part.is_plain()
     }

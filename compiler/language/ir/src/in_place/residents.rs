@@ -43,7 +43,7 @@ impl Program<'_> {
     fn entry(&self, function: &Function, map: &Expr, param: LocalId) -> Option<Expr> {
         let mut edits = Vec::new();
         visit::each(&function.body, &mut |part| {
-            edits.extend(Edited::of(self.system, part).filter(|it| it.earlier.is_same(map)));
+            edits.extend(Edited::of(self, part).filter(|it| it.earlier.is_same(map)));
         });
         let insertion = edits.iter().find(|it| it.edit == Edit::Insert)?;
         let [key, value] = &insertion.operands[..] else { return None };

@@ -174,6 +174,7 @@ fn primitive(op: Primitive) -> (Vec<Ty>, Ty) {
     match op {
         Primitive::Length => (vec![list(a())], Ty::Int),
         Primitive::Nth => (vec![Ty::Int, list(a())], sum(a(), Ty::Unit)),
+        Primitive::Take | Primitive::Drop => (vec![Ty::Int, list(a())], list(a())),
         Primitive::FromUpto => (vec![Ty::Int, Ty::Int], list(Ty::Int)),
         Primitive::Identical => (vec![a(), a()], Ty::Bool),
         Primitive::MapEmpty => (Vec::new(), map()),

@@ -66,7 +66,11 @@ impl Printer<'_> {
             }
             ExprKind::Unary(Unary::Field(at), record) => {
                 let field = record.ty.fields().and_then(|fields| fields.get(*at as usize));
-                atom(format!("{}.{}", self.atom(record), field.map_or("?".into(), |it| name(it))))
+                atom(format!(
+                    "{}.{}",
+                    self.atom(record),
+                    field.map_or(at.to_string(), |it| name(it))
+                ))
             }
             ExprKind::Tuple(parts) => atom(format!("({})", self.list(parts, ", "))),
             ExprKind::List(parts) => atom(format!("[{}]", self.list(parts, "; "))),

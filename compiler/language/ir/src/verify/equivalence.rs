@@ -70,7 +70,13 @@ impl Comparison<'_> {
         };
         let values: Vec<_> = mutable.iter().map(first).collect();
         let store = terms.make(Op::Tuple, values);
-        let state = State { store, sent: terms.nil(), acted: terms.nil(), faults: BTreeSet::new() };
+        let state = State {
+            store,
+            sent: terms.nil(),
+            acted: terms.nil(),
+            faults: BTreeSet::new(),
+            initialised: BTreeMap::new(),
+        };
         let Self { system, summaries } = self;
         Evaluator {
             system,

@@ -25,6 +25,8 @@ pub(super) struct State {
     pub acted: Term,
     /// The operations that may have faulted, each with the conditions under which it is evaluated.
     pub faults: BTreeSet<Term>,
+    /// The values of the declared locals that all paths so far have initialised.
+    pub initialised: BTreeMap<LocalId, Term>,
 }
 
 /// An evaluation of one action, function or procedure.
@@ -57,12 +59,13 @@ impl Evaluator<'_> {
             let payload = self.terms.payload(tested, number as u32, ty);
             return shape.pats().into_iter().for_each(|pat| self.bind(pat, payload));
         }
-        let types = [ty.element().expect("only lists have other shapes"), ty];
-        let content = self.terms.make(Op::Content(number), [tested]);
-        for (at, (pat, ty)) in shape.pats().into_iter().zip(types).enumerate() {
-            let part = self.terms.unknown(Op::Part(at), [content], ty);
-            self.bind(pat, part);
-        }
+        let Shape::Cons(head, tail) = shape else { return };
+        let element = ty.element().expect("only lists have other shapes");
+        let first = self.terms.unknown(Op::Content(number), [tested], element);
+        self.bind(head, first);
+        let one = self.terms.make(Op::Leaf(ExprKind::Int(1)), []);
+        let rest = self.terms.unknown(Op::Primitive(Primitive::Drop), [one, tested], ty);
+        self.bind(tail, rest);
     }
 
     /// Evaluates the branches for the shapes of a value, and joins their effects and results.
@@ -76,6 +79,7 @@ impl Evaluator<'_> {
         let mut faults = std::mem::take(&mut self.state.faults);
         let before = self.state.clone();
         let mut ends = Vec::new();
+        let mut initialised = Vec::new();
         for (number, (shape, arm)) in arms.into_iter().enumerate() {
             shape.into_iter().for_each(|shape| self.bind_shape(number, shape, value, &tested.ty));
             self.shapes.push((value, number));
@@ -86,11 +90,29 @@ impl Evaluator<'_> {
             faults
                 .extend(inner.iter().map(|it| self.terms.make(Op::Guarded(number), [value, *it])));
             ends.push(self.terms.make(Op::Tuple, [end.store, end.sent, end.acted, result]));
+            initialised.push(end.initialised);
         }
         let joined = self.terms.choice(value, &ends);
         let [store, sent, acted, result] = [0, 1, 2, 3].map(|at| self.terms.get(joined, &[at]));
-        self.state = State { store, sent, acted, faults };
+        let initialised = self.join_initialised(value, &initialised);
+        self.state = State { store, sent, acted, faults, initialised };
         result
+    }
+
+    /// Returns the locals that each branch on a tested value has initialised, with their values.
+    fn join_initialised(
+        &mut self,
+        tested: Term,
+        branches: &[BTreeMap<LocalId, Term>],
+    ) -> BTreeMap<LocalId, Term> {
+        let mut joined = BTreeMap::new();
+        for local in branches.first().expect("a value has a shape").keys() {
+            let values = branches.iter().map(|branch| branch.get(local).copied());
+            if let Some(values) = values.collect::<Option<Vec<_>>>() {
+                joined.insert(*local, self.terms.choice(tested, &values));
+            }
+        }
+        joined
     }
 
     fn all<'e>(&mut self, exprs: impl IntoIterator<Item = &'e Expr>) -> Vec<Term> {
@@ -109,6 +131,9 @@ impl Evaluator<'_> {
                 return self.load(&projection, &expr.ty);
             }
             ExprKind::Local(id) if let Some(value) = self.locals.get(id) => return *value,
+            ExprKind::Local(id) if let Some(value) = self.state.initialised.get(id) => {
+                return *value;
+            }
             ExprKind::Let(pat, value, body) => {
                 let value = self.expr(value);
                 self.bind(pat, value);

@@ -82,7 +82,17 @@ impl<'a> Checker<'a> {
                 function.locals.iter().take(function.params).map(|param| &param.ty).collect()
             }
             InPlace::Narrow(place) => vec![&place.ty],
-            InPlace::Write { place, edit, save, .. } => {
+            InPlace::Declare(pat) => {
+                let Pat::Local(id) = pat else { return Err("no local is declared".to_owned()) };
+                let local = self.locals.get(id.index());
+                let local = local.ok_or_else(|| format!("{id:?} names no local"))?;
+                return self.bind(pat, &local.ty, path);
+            }
+            InPlace::Initialise { local, .. } => {
+                require(matches!(local.kind, ExprKind::Local(_)), "no local is initialised")?;
+                vec![&local.ty, &local.ty]
+            }
+            InPlace::Write { place, edit, operands, save } => {
                 let ty = &place.ty;
                 require(Place::of(place).is_some(), "a write has no place")?;
                 require(
@@ -90,10 +100,17 @@ impl<'a> Checker<'a> {
                     "a large value is saved on entry",
                 )?;
                 match (edit, ty) {
-                    (Edit::Assign, _) | (Edit::Append, Ty::List(_)) => vec![ty, ty],
+                    (Edit::Assign, _) => vec![ty, ty],
+                    (Edit::Append, Ty::List(_) | Ty::Bag(_))
+                        if let [more] = &operands[..]
+                            && more.ty.element() == ty.element() =>
+                    {
+                        vec![&more.ty, ty]
+                    }
+                    (Edit::Take | Edit::Drop, Ty::List(_)) => vec![&Ty::Int, ty],
                     (Edit::Insert, Ty::Map(key, value)) => vec![key, value, ty],
                     (Edit::Remove | Edit::ReplaceKey, Ty::Map(part, _))
-                    | (Edit::Prepend, Ty::List(part)) => {
+                    | (Edit::Prepend, Ty::List(part) | Ty::Bag(part)) => {
                         vec![part, ty]
                     }
                     _ => return Err(format!("{edit:?} cannot change a value of {ty}")),

@@ -246,7 +246,9 @@ impl Checker<'_> {
             (Unary::Negate, Ty::Int) => Ty::Int,
             (Unary::ToBag, Ty::List(element)) => Ty::Bag(element.clone()),
             (Unary::ToList, Ty::Bag(element)) => Ty::List(element.clone()),
-            (Unary::Field(at), Ty::Record(_, types)) if let Some(ty) = types.get(at as usize) => {
+            (Unary::Field(at), Ty::Record(_, types) | Ty::Tuple(types))
+                if let Some(ty) = types.get(at as usize) =>
+            {
                 ty.clone()
             }
             (Unary::Payload(number), whole)
@@ -298,6 +300,9 @@ impl Checker<'_> {
                 Some(Ty::Int)
             }
             (Primitive::Nth, [Ty::Int, Ty::List(element)]) => Some(found(element)),
+            (Primitive::Take | Primitive::Drop, [Ty::Int, list @ Ty::List(_)]) => {
+                Some((*list).clone())
+            }
             (Primitive::FromUpto, [Ty::Int, Ty::Int]) => Some(Ty::List(Ty::Int.into())),
             (Primitive::Identical, [a, b]) if a == b => Some(Ty::Bool),
             (Primitive::MapEmpty, []) if matches!(ty, Ty::Map(..)) => Some(ty.clone()),

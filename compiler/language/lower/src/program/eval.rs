@@ -559,6 +559,11 @@ impl<'a> Lowering<'a> {
         if def.kind == DefKind::LetRec {
             return self.recursive(&def.body, inside, named, def.span);
         }
+        if is_library && let Some(primitive) = self.sublist_primitive(&def.name) {
+            let kind = OperatorKind::Library(Library::Primitive(primitive));
+            let operator = Operator { kind, ty: def.body.ty, env: inside, definition: None };
+            return Ok(Value::Operator(operator.into(), Vec::new()));
+        }
         if self.is_computed(id, &inside)
             && let Value::Operator(constant, args) =
                 self.function(&def.body, &inside, named, None, def.span)?

@@ -10,6 +10,23 @@ use evc_ir::Ty;
 use crate::Lowering;
 use crate::program::value::Env;
 
+/// The maximum size of a definition that has about two lines, and so may be repeated.
+const SHORT_MAX: usize = 60;
+
+/// The maximum size of a definition that is inlined because its call would copy a list or a bag.
+/// That is about fifteen lines.
+const INLINED_UPDATE_MAX: usize = 400;
+
+/// Whether a type is a list or a bag, or shows one among its parts. Data types show none.
+fn has_collection(ty: &Ty) -> bool {
+    ty.element().is_some() && !ty.is_instructions() || ty.parts().into_iter().any(has_collection)
+}
+
+/// Whether a type is `part`, or a tuple with that component.
+fn has_component(ty: &Ty, part: &Ty) -> bool {
+    ty == part || matches!(ty, Ty::Tuple(components) if components.contains(part))
+}
+
 /// The parts of a type that are neither tuples nor sums.
 fn leaves(ty: &Ty) -> Vec<&Ty> {
     match ty {
@@ -56,7 +73,7 @@ impl<'a> Lowering<'a> {
         }
         // A loop over the result of an inlined generator needs no collection.
         let is_generator = matches!(ty, Ty::Bag(_)) && !ty.is_instructions();
-        if is_generator && self.is_short(id) {
+        if is_generator && self.size_of(id) <= SHORT_MAX {
             return Some(false);
         }
         let state = ty.state_of_step().unwrap_or(&ty);
@@ -65,7 +82,9 @@ impl<'a> Lowering<'a> {
         if !is_procedure
             && leaves(&ty).into_iter().any(|part| self.updates(body, env, &inputs, part))
         {
-            return None;
+            let passes_collection =
+                inputs.iter().any(|input| has_collection(input) && has_component(&ty, input));
+            return (passes_collection && self.size_of(id) <= INLINED_UPDATE_MAX).then_some(false);
         }
         (is_concerned && ty.is_data() && ty != Ty::instruction()).then_some(true)
     }
@@ -92,10 +111,10 @@ impl<'a> Lowering<'a> {
         is_edited || inputs.iter().flat_map(leaves).any(|input| input == part)
     }
 
-    /// Whether the text of a definition has about two lines at most, and so may be repeated.
-    fn is_short(&self, id: DefId) -> bool {
+    /// Returns the number of expressions in the text of a definition.
+    fn size_of(&self, id: DefId) -> usize {
         let mut size = 0;
         self.hir[id].body.each(&mut |_| size += 1);
-        size <= 60
+        size
     }
 }

@@ -60,6 +60,16 @@ impl<'a> Lowering<'a> {
         }
     }
 
+    /// Returns the primitive that replaces the library's definition of `take` or `drop` in the code
+    /// under construction. Initial values keep the definition, because stored states describe them.
+    pub(crate) fn sublist_primitive(&self, name: &str) -> Option<Primitive> {
+        let is_code = self.action.is_function || self.action.at_event || self.action.is_offer;
+        if !self.passes.sublists || self.constants || !is_code {
+            return None;
+        }
+        [Primitive::Take, Primitive::Drop].into_iter().find(|primitive| primitive.name() == name)
+    }
+
     /// A fold from the first element to the last.
     fn fold(
         &mut self,

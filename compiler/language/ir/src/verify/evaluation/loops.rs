@@ -120,7 +120,10 @@ impl Evaluator<'_> {
         let turn = |this: &mut Self, store| {
             this.state.store = store;
             this.state.sent = this.terms.nil();
+            // A value that a turn gives to a declared local does not outlast that turn.
+            let initialised = this.state.initialised.clone();
             this.block(body);
+            this.state.initialised = initialised;
             Some(Outcome { state: this.state.store, output: this.state.sent })
         };
         let end = self.repeat(head, &turn).expect("each turn has a result");

@@ -101,6 +101,13 @@ impl Evaluator<'_> {
                 let payload = self.terms.payload(matched, *number, &place.ty);
                 self.create(place, payload);
             }
+            InPlace::Declare(_) => {}
+            InPlace::Initialise { value, .. } => {
+                let value = self.expr(value);
+                let local = change.initialised_local().expect("the statement has a local");
+                let is_first_value = self.state.initialised.insert(local, value).is_none();
+                self.require(is_first_value);
+            }
         }
     }
 
@@ -113,6 +120,8 @@ impl Evaluator<'_> {
             Edit::Remove => Op::Primitive(Primitive::MapRemove),
             Edit::Prepend => Op::Binary(Binary::Cons),
             Edit::Append => Op::Binary(Binary::Append),
+            Edit::Take => Op::Primitive(Primitive::Take),
+            Edit::Drop => Op::Primitive(Primitive::Drop),
         };
         operands.insert(if edit == Edit::Append { 0 } else { operands.len() }, old);
         self.apply(op, &operands, ty)
