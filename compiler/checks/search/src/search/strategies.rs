@@ -196,7 +196,8 @@ impl<P: Process> Walker<'_, '_, P> {
             }
             match strategy {
                 Strategy::Depth => self.depth_first(u64::MAX, seed != 0)?,
-                Strategy::Random => self.walk(longest)?,
+                // Even a walk without steps has to explore the initial state.
+                Strategy::Random => self.walk(longest.max(1))?,
                 Strategy::Swarm => {
                     let depth = self.coverage.depth.min(longest);
                     let length = self.rng.below(u64::from(depth) + 1) as u32;
@@ -206,7 +207,7 @@ impl<P: Process> Walker<'_, '_, P> {
             }
             match (strategy, self.options.depth_max) {
                 _ if self.open == 0 => break,
-                (Strategy::Depth, Some(max)) => {
+                (Strategy::Depth, Some(max)) | (_, Some(max @ 0)) => {
                     return ControlFlow::Break(End::Limit(Limit::Depth(max)));
                 }
                 _ if self.fruitless_steps > FRUITLESS_STEPS_MAX => {
