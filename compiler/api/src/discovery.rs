@@ -3,14 +3,15 @@
 //! For a specification inside a Rust file, the configurations are beside that file or in the folder
 //! of its package.
 
+mod role;
+
 use std::path::{Path, PathBuf};
 
-use evc_base::{FileId, similar};
-use evc_config::fields::{File, has_key};
 use evc_driver::Files;
 use evc_driver::rust::{self, Address, Located};
 
 use crate::error::{Error, Result, not_located};
+pub(crate) use role::Role;
 
 /// A specification with one of its configurations.
 pub struct Pair {
@@ -28,13 +29,16 @@ impl Pair {
 
 /// The configurations that `evc verify` checks for a specification or a folder: the configuration
 /// that is named, or else all with a section `[verify]`, or else [the usual one](usual).
+///
+/// A configuration with a syntax error or an unknown table counts as one with `[verify]`, so that
+/// the caller reports its error. [`skipped_files`](crate::verify::skipped_files) names the rest.
 pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Vec<Pair>> {
     let is_rust = Address::of(&path.to_string_lossy()).is_some();
     let path = &if is_rust { specification(files, path)? } else { path.to_owned() };
     if named.is_none()
         && let Some(surroundings) = Surroundings::of_embedded(files, path)?
     {
-        let configurations = surroundings.with_table(files, "verify")?;
+        let configurations = surroundings.with_role(files, Role::may_be_verified)?;
         if configurations.is_empty() {
             return Ok(vec![usual(files, path, None)?]);
         }
@@ -42,7 +46,7 @@ pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result
     }
     let configurations = match named {
         Some(_) => Vec::new(),
-        None => with_table(files, folder(files, path), "verify")?,
+        None => with_role(files, folder(files, path), Role::may_be_verified)?,
     };
     if configurations.is_empty() {
         return Ok(vec![usual(files, path, named)?]);
@@ -61,23 +65,21 @@ pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result
         return configurations.into_iter().map(pair).collect();
     }
     let file = specification(files, path)?;
-    let (mut belonging, others): (Vec<_>, Vec<_>) =
-        configurations.into_iter().partition(|config| may_belong(config, &file, &specifications));
+    let mut belonging = configurations;
+    belonging.retain(|config| may_belong(config, &file, &specifications));
     // As for the whole folder, configurations without an owner belong to the specification that is
     // named after the folder.
-    let main = named_like(files, folder(files, path), &specifications);
     let has_owner = |config: &PathBuf| owner(config, &specifications).is_some();
-    if main.is_some_and(|main| main.file_name() != file.file_name())
-        && belonging.iter().any(has_owner)
-    {
+    if has_other_main(files, &file, &specifications) && belonging.iter().any(has_owner) {
         belonging.retain(has_owner);
     }
-    let used = if belonging.is_empty() {
-        namesake(files, &file, "").map_or(others, |config| vec![config])
-    } else {
-        belonging
-    };
-    Ok(used.into_iter().map(|config| Pair::new(&file, config)).collect())
+    if belonging.is_empty() && namesake(files, &file, "").is_none() {
+        belonging = with_role(files, folder(files, path), |role| role == Role::Verified)?;
+    }
+    if belonging.is_empty() {
+        return Ok(vec![usual(files, &file, None)?]);
+    }
+    Ok(belonging.into_iter().map(|config| Pair::new(&file, config)).collect())
 }
 
 /// The specification at `path`, which may be its folder, with the configuration `named`. The
@@ -98,7 +100,7 @@ pub fn usual(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Pai
     // If the specification is missing, that is the error.
     files.load(Address::file_of(&file.to_string_lossy()))?;
     let surroundings = Surroundings::of(files, &file)?;
-    match &surroundings.with_table(files, "locations")?[..] {
+    match &surroundings.with_role(files, Role::is_configuration)?[..] {
         [only] => Ok(Pair::new(&file, only.clone())),
         [] => {
             let message = format!("there is no configuration beside `{}`", file.display());
@@ -121,9 +123,11 @@ pub fn usual(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Pai
 /// `[verify]`, or else the first.
 pub fn first(files: &dyn Files, file: &Path) -> Option<PathBuf> {
     let surroundings = Surroundings::of(files, file).ok()?;
-    let with = |table| surroundings.with_table(files, table).ok()?.into_iter().next();
+    let with = |is_wanted: fn(Role) -> bool| {
+        surroundings.with_role(files, is_wanted).ok()?.into_iter().next()
+    };
     let usual = usual(files, file, None).ok().map(|pair| pair.configuration);
-    usual.or_else(|| with("verify")).or_else(|| with("locations"))
+    usual.or_else(|| with(|role| role == Role::Verified)).or_else(|| with(Role::is_configuration))
 }
 
 /// The TOML files beside a specification that may be its configurations, the one with its name
@@ -137,6 +141,18 @@ pub fn beside(files: &dyn Files, file: &Path) -> Vec<PathBuf> {
     let mut found = all.unwrap_or_default();
     found.sort_by_key(|config| !surroundings.is_own_name(config));
     found
+}
+
+/// Lists the files of any kind beside a specification, except those whose names say that they
+/// belong to another specification.
+pub(crate) fn neighbours(files: &dyn Files, file: &Path) -> Result<Vec<PathBuf>> {
+    let surroundings = Surroundings::of(files, file)?;
+    let mut found = surroundings.configurations(files, |folder| entries(files, folder))?;
+    let specifications = with_ending(files, folder(files, file), "evml")?;
+    if has_ending(file, "evml") && has_other_main(files, file, &specifications) {
+        found.retain(|path| owner(path, &specifications).is_some());
+    }
+    Ok(found)
 }
 
 /// Finds the configuration whose name is that of a specification and a suffix, such as
@@ -199,9 +215,9 @@ impl Surroundings {
         self.own.iter().any(|own| own.file_stem() == file.file_stem())
     }
 
-    /// Lists the configurations that have a table with a name.
-    fn with_table(&self, files: &dyn Files, name: &str) -> Result<Vec<PathBuf>> {
-        self.configurations(files, |folder| with_table(files, folder, name))
+    /// Lists the TOML files that have a wanted role.
+    fn with_role(&self, files: &dyn Files, is_wanted: fn(Role) -> bool) -> Result<Vec<PathBuf>> {
+        self.configurations(files, |folder| with_role(files, folder, is_wanted))
     }
 
     /// Lists the files of each folder with `list`, and leaves out those of other specifications.
@@ -231,40 +247,46 @@ fn folder<'p>(files: &dyn Files, path: &'p Path) -> &'p Path {
     if files.is_folder(path) { path } else { parent.unwrap_or(Path::new(".")) }
 }
 
-/// The files of a folder with the given extension, sorted.
-fn with_ending(files: &dyn Files, folder: &Path, ending: &str) -> Result<Vec<PathBuf>> {
+/// Lists the files and subfolders of a folder, sorted.
+pub(crate) fn entries(files: &dyn Files, folder: &Path) -> Result<Vec<PathBuf>> {
     let failed = |error| Error::environment(format!("cannot read `{}`: {error}", folder.display()));
     let mut found = files.entries(folder).map_err(failed)?;
-    found.retain(|path| {
-        path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case(ending))
-    });
     found.sort();
     let shown = |path: PathBuf| path.strip_prefix(".").map_or(path.clone(), Path::to_owned);
     Ok(found.into_iter().map(shown).collect())
 }
 
-/// The TOML files of a folder that have a table with a name.
-fn with_table(files: &dyn Files, folder: &Path, name: &str) -> Result<Vec<PathBuf>> {
+/// Whether a path has an extension, in upper or lower case.
+pub(crate) fn has_ending(path: &Path, ending: &str) -> bool {
+    path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case(ending))
+}
+
+/// The files of a folder with the given extension, sorted.
+fn with_ending(files: &dyn Files, folder: &Path, ending: &str) -> Result<Vec<PathBuf>> {
+    let mut found = entries(files, folder)?;
+    found.retain(|path| has_ending(path, ending));
+    Ok(found)
+}
+
+/// Lists the TOML files of a folder that have a wanted role.
+pub(crate) fn with_role(
+    files: &dyn Files,
+    folder: &Path,
+    is_wanted: fn(Role) -> bool,
+) -> Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for path in with_ending(files, folder, "toml")? {
-        let text = files.text(&path)?;
-        // An invalid TOML file is reported only if it is the requested configuration.
-        if has_key(&text, name) || misspells(&text, name) {
+        if is_wanted(Role::of(&files.text(&path)?)) {
             found.push(path);
         }
     }
     Ok(found)
 }
 
-/// Whether a text is a configuration with a table whose name resembles `name`. It has to be read,
-/// so that its author gets an error, and not a success without it.
-fn misspells(text: &str, name: &str) -> bool {
-    let Ok(file) = File::parse(FileId(0), text, "") else { return false };
-    let table = file.table();
-    // The beginning of a long key counts, as that of `verification` does.
-    let keys = table.fields.iter().map(|field| field.key.get(..name.len()).unwrap_or(field.key));
-    let resembles = keys.clone().any(|key| key == name) || similar(name, keys).is_some();
-    table.get("locations").is_some() && resembles
+/// Whether another specification than `file` has the name of their folder.
+fn has_other_main(files: &dyn Files, file: &Path, specifications: &[PathBuf]) -> bool {
+    let main = named_like(files, folder(files, file), specifications);
+    main.is_some_and(|main| main.file_name() != file.file_name())
 }
 
 /// Whether a configuration belongs to a specification, or to none of the others.

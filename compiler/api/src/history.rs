@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use crate::answer::Answer;
 use crate::error::{Error, Result};
+use crate::left_out::{LeftOut, Omission, OmissionKind};
 use crate::style::Style;
 use crate::{json, source};
 
@@ -103,10 +104,28 @@ impl Report {
     /// [`Answer::Yes`] if the history is linearizable, and some call of it has succeeded.
     pub fn answer(&self) -> Answer {
         match self.verdict {
-            Verdict::Linearizable if self.certain() > 0 => Answer::Yes,
-            Verdict::Linearizable | Verdict::Undecided(_) => Answer::Unknown,
+            Verdict::Linearizable | Verdict::Undecided(_) => self.left_out().answer(),
             Verdict::Violated(_) => Answer::No,
         }
+    }
+
+    /// Returns the calls without a verdict, and the lines that were skipped.
+    pub fn left_out(&self) -> LeftOut {
+        let mut left_out = LeftOut::default();
+        let calls = |which, reason| Omission::described(OmissionKind::Call, which, reason);
+        match &self.verdict {
+            Verdict::Undecided(_) => left_out.add(calls("some calls", "too many are open at once")),
+            Verdict::Linearizable if self.certain() == 0 => {
+                left_out.add(calls("all calls", "none has succeeded"));
+            }
+            Verdict::Linearizable | Verdict::Violated(_) => {}
+        }
+        if self.history.skipped > 0 {
+            let lines = counted(self.history.skipped as u64, "line");
+            let reason = "evc has found no call there";
+            left_out.add(Omission::described(OmissionKind::Line, lines, reason).accepted());
+        }
+        left_out
     }
 
     fn certain(&self) -> usize {
@@ -223,20 +242,16 @@ impl Report {
     }
 
     /// The verdict, with the calls of a violation.
-    pub fn text(&self, Style { palette, .. }: &Style) -> String {
+    pub fn text(&self, style: &Style) -> String {
         let (place, verdict, reason) = self.headline();
-        let style = match self.answer() {
-            Answer::Yes => palette.good,
-            Answer::Unknown => palette.unsure,
-            Answer::No => palette.bad,
-        };
-        let mut text = format!("{place}: {style}{verdict}{style:#}: {reason}\n");
+        let colour = self.answer().style(&style.palette);
+        let mut text = format!("{place}: {colour}{verdict}{colour:#}: {reason}\n");
         if let Verdict::Violated(witness) = &self.verdict {
             let (calls, notes) = self.shown(witness);
             text += &format!("{}  {}\n", intervals::text(&calls), notes.join(" "));
         }
         text.extend(self.remarks().map(|remark| format!("  {remark}\n")));
-        text
+        text + &self.left_out().text(style)
     }
 
     /// The calls of a violation as an SVG picture.
@@ -297,6 +312,6 @@ impl Report {
             skipped: self.history.skipped,
             only_reads_of_nil: self.fails_only_for_nil,
         };
-        json::line("history", self.answer(), &details)
+        json::line("history", self.answer(), &self.left_out(), &details)
     }
 }

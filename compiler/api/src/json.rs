@@ -5,6 +5,7 @@ use serde::Serialize;
 use serde_json::value::RawValue;
 
 use crate::answer::Answer;
+use crate::left_out::LeftOut;
 
 /// JSON that is copied as it is. Values of evml nest too deeply for the trees of `serde_json`.
 pub type Raw = Box<RawValue>;
@@ -17,17 +18,29 @@ struct Line<'a, T> {
     status: u8,
     #[serde(flatten)]
     details: &'a T,
+    #[serde(skip_serializing_if = "LeftOut::is_empty")]
+    left_out: &'a LeftOut,
 }
 
 /// The report of a command, as one line.
-pub fn line(command: &str, answer: Answer, details: &impl Serialize) -> String {
-    let line = Line { command, answer, status: answer.exit_status(), details };
+pub fn line(command: &str, answer: Answer, left_out: &LeftOut, details: &impl Serialize) -> String {
+    let line = Line { command, answer, status: answer.exit_status(), details, left_out };
     serde_json::to_string(&line).expect("a report has only texts as keys") + "\n"
 }
 
 /// A line of JSON that evc has written.
 pub fn raw(text: impl Into<String>) -> Raw {
     RawValue::from_string(text.into()).expect("evc writes valid JSON")
+}
+
+/// Adds the member `left_out` to an object that evc has written, unless the list is empty.
+pub fn with_left_out(object: &str, left_out: &LeftOut) -> String {
+    if left_out.is_empty() {
+        return object.to_owned();
+    }
+    let members = object.strip_suffix('}').expect("an object ends with a brace");
+    let list = serde_json::to_string(left_out).expect("the list has only texts as keys");
+    format!("{members},\"left_out\":{list}}}")
 }
 
 /// The lines of a trace.

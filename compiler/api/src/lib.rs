@@ -31,8 +31,9 @@
 //! | Does some run explain the log of another program? | [`conform()`] | [`mod@conform`] |
 //!
 //! Each function takes `Settings`, which are plain data with defaults, and returns a `Report`. A
-//! report has its [`Answer`], the text of the command, JSON, and the trace and chart of its run. A
-//! violated claim is a report; an [`Error`] means that the question could not be asked.
+//! report has its [`Answer`], the text of the command, JSON, and the trace and chart of its run. It
+//! also lists what was [left out](LeftOut). A violated claim is a report; an [`Error`] means that
+//! the question could not be asked.
 //!
 //! The library has no files, clock or output of its own. A [`Specification`] reads the [`Files`]
 //! from which it was loaded, and a [`Host`] supplies the rest. The library starts threads only if
@@ -53,6 +54,7 @@ mod error;
 pub mod history;
 mod host;
 mod json;
+mod left_out;
 mod lemmas;
 pub mod parts;
 mod proof;
@@ -77,6 +79,7 @@ pub use evc_driver::{Disk, Files, Memory};
 pub use evc_prove::Solver;
 pub use evc_runtime::trace::Trace;
 pub use host::{Host, Plain};
+pub use left_out::{LeftOut, Omission, OmissionKind};
 pub use prove::prove;
 pub use sim::simulate;
 pub use specification::Specification;

@@ -9,6 +9,7 @@ mod breach;
 mod chart;
 mod interim;
 mod json;
+mod omissions;
 mod report;
 mod runs;
 mod searched;

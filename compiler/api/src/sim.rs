@@ -6,6 +6,7 @@
 
 mod attack;
 mod mixed;
+pub(crate) mod omissions;
 mod play;
 mod prepared;
 mod report;
@@ -30,6 +31,7 @@ use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::left_out::LeftOut;
 use crate::style::Style;
 
 /// Simulates a run, or replays a trace, and judges the claims on it.
@@ -68,7 +70,8 @@ pub fn survey(
         };
         let simulation = prepared.simulation();
         let claims = || Claims::of(simulation.deployment, &settings.check, settings.no_claims);
-        let survey = evc_sim::survey(&simulation, system, &claims, runs)?;
+        let mut survey = evc_sim::survey(&simulation, system, &claims, runs)?;
+        survey.skips_claims = omissions::skips_claims(deployment, settings.no_claims);
         let worst = survey.worst.as_ref().map(|worst| prepared.simulate(worst.seed)).transpose()?;
         let network = settings.network.as_ref().map(|_| format!("{:?}", simulation.environment));
         Ok(SurveyReport { survey, worst, network })
@@ -76,16 +79,20 @@ pub fn survey(
 }
 
 impl SurveyReport {
-    /// [`Answer::No`] if a run violates a claim, and [`Answer::Unknown`] if evc refuses one.
-    /// [`Answer::Yes`] does not say that each claim held: see [`Survey::is_evaluated`].
+    /// [`Answer::No`] if a run violates a claim. Otherwise the list of what was
+    /// [left out](Self::left_out) decides.
     pub fn answer(&self) -> Answer {
-        let otherwise = if self.survey.has_refusal() { Answer::Unknown } else { Answer::Yes };
-        self.worst.as_ref().map_or(otherwise, Report::answer)
+        self.worst.as_ref().map_or_else(|| self.left_out().answer(), Report::answer)
     }
 
-    /// The numbers of verdicts, and the shortest run with a violation.
+    /// Returns what the runs have not checked.
+    pub fn left_out(&self) -> LeftOut {
+        omissions::of_survey(&self.survey)
+    }
+
+    /// The numbers of verdicts, what was left out, and the shortest run with a violation.
     pub fn text(&self, style: &Style) -> String {
-        let mut text = self.survey.text();
+        let mut text = self.survey.text() + &self.left_out().text(style);
         text.extend(self.worst.iter().map(|worst| worst.text(style)));
         text
     }

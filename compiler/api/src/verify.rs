@@ -5,8 +5,10 @@
 //! [`agree`] compares generated Rust with the interpreter in the same states.
 //!
 //! Reading order: `settings` and `selection` resolve what is asked, `search` takes one case after
-//! the other, and `case` has the answer. `text`, `explanation` and `covered` word it, and `json`
-//! has the same facts for programs. `comparison` checks the verdicts that a configuration expects.
+//! the other, and `case` has the findings. `omissions` lists what the searches have left out, and
+//! derives the answer; `skipped_files` does so for the files of a folder. `text`, `explanation` and
+//! `covered` word a case, and `json` has the same facts for programs. `comparison` checks the
+//! verdicts that a configuration expects.
 
 mod agreement;
 mod case;
@@ -18,11 +20,13 @@ mod explorer;
 mod json;
 mod lemmas;
 mod mixed;
+mod omissions;
 mod reach;
 mod report;
 mod search;
 mod selection;
 mod settings;
+mod skipped_files;
 mod tally;
 #[cfg(test)]
 mod tests;
@@ -44,5 +48,6 @@ pub use report::{Abandoned, Report};
 pub use search::{find, verify, verify_each, verify_selected};
 pub use selection::Selection;
 pub use settings::{Engine, Question, Settings, Task};
+pub use skipped_files::skipped_files;
 pub use tally::Tally;
 pub use upgrade::Upgrade;

@@ -41,7 +41,7 @@ pub fn read(reader: Reader, file: FileId, text: &str) -> (Option<Document>, Vec<
 }
 
 /// The keys of the outermost table.
-const SECTIONS: [&str; 15] = [
+pub const SECTIONS: [&str; 15] = [
     "boot",
     "restart",
     "only-inputs",

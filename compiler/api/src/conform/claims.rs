@@ -31,11 +31,10 @@ pub fn order(precedence: Precedence) -> Arc<dyn PartialOrder> {
 /// Whether a log fulfils a claim with this verdict.
 pub fn answer(verdict: &Verdict) -> Answer {
     match verdict {
-        Verdict::Held(_) | Verdict::Vacuous(_) => Answer::Yes,
         Verdict::Violated(_) => Answer::No,
-        // The program may go on after its log, and then fulfil the claim.
-        Verdict::NotEvaluated(Obstacle::Unfinished(_)) => Answer::Yes,
-        Verdict::NotEvaluated(_) => Answer::Unknown,
+        Verdict::NotEvaluated(_) if verdict.is_refusal() => Answer::Unknown,
+        // The program may go on after its log, and then fulfil a claim that is not evaluated yet.
+        Verdict::Held(_) | Verdict::Vacuous(_) | Verdict::NotEvaluated(_) => Answer::Yes,
     }
 }
 

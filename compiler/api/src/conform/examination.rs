@@ -21,6 +21,7 @@ use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::error::{Diagnostics, Error, Result};
 use crate::host::{Host, diagnose};
+use crate::sim::omissions::{skipped_claims, skips_claims};
 use crate::verdicts;
 
 /// What a user asks about a log.
@@ -161,7 +162,11 @@ fn examine(
     }
     if is_following {
         let text = format!("{name}: {}\n", text::lines(&log, ""));
-        return Ok(Report::new(name, &log, Outcome::Explained, text));
+        let mut report = Report::new(name, &log, Outcome::Explained, text);
+        if Claims::exist_in(deployment) {
+            report.skipped.add(skipped_claims("--follow", false));
+        }
+        return Ok(report);
     }
 
     let explanation = search.explanation();
@@ -185,12 +190,16 @@ fn examine(
     // No line states a boot event or an offer, so their faults are in the run.
     let is_faulty = !text::faults(replay.trace()).is_empty();
     let outcome = if is_faulty { Outcome::Faulty } else { Outcome::Explained };
+    let mut report = Report::new(name, &log, outcome, text);
+    if skips_claims(deployment, settings.no_claims) {
+        report.skipped.add(skipped_claims("--no-claims", verdicts.is_some()));
+    }
     Ok(Report {
         help: claims::help(verdicts.as_ref().map_or(&[], |it| it.all()), mapping.has_time()),
         inferred: inferred.len(),
         verdicts,
         run: Some(replay),
-        ..Report::new(name, &log, outcome, text)
+        ..report
     })
 }
 

@@ -2,12 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use evc_base::listed;
+use evc_base::{counted, listed};
 use evc_conform::{FileEnd, Line, LogError, Mapping, Merged, Origin, Reader, Unread};
 use evc_driver::Files;
 
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::left_out::{LeftOut, Omission, OmissionKind};
 use crate::source;
 
 /// The number of lines with errors that are reported.
@@ -44,6 +45,23 @@ impl Log<'_> {
             host.note(&format!("{}; it is the last one, and is ignored", self.told(file, &error)));
         }
         Ok(lines)
+    }
+
+    /// Lists the lines that were skipped or ignored. These omissions are accepted.
+    pub(super) fn unused_lines(&self) -> LeftOut {
+        let mut left_out = LeftOut::default();
+        let skipped = self.reader.totals().skipped;
+        if skipped > 0 {
+            let reason = "evc has found no event or state there";
+            let lines = counted(skipped, "line");
+            left_out.add(Omission::described(OmissionKind::Line, lines, reason).accepted());
+        }
+        for file in self.reader.truncated_files() {
+            let line = format!("the last line of `{}`", self.path(*file).display());
+            let reason = "it seems to be cut off";
+            left_out.add(Omission::described(OmissionKind::Line, line, reason).accepted());
+        }
+        left_out
     }
 
     /// The name of a file without its extensions.

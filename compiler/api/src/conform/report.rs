@@ -8,11 +8,12 @@ use evc_runtime::trace::Trace;
 use evc_sim::Verdicts;
 use serde::Serialize;
 
-use super::claims;
 use super::log::Log;
 use super::subject::Replay;
 use crate::answer::Answer;
 use crate::json::{self, Raw};
+use crate::left_out::{LeftOut, Omission, OmissionKind};
+use crate::sim::omissions::unevaluated_claims;
 use crate::style::Style;
 use crate::verdicts;
 
@@ -33,6 +34,8 @@ pub struct Report {
     pub(super) help: String,
     /// The run that explains the log, or its lines before the refused one.
     pub run: Option<Replay>,
+    /// What was left out, apart from the claims whose verdicts say so.
+    pub(super) skipped: LeftOut,
 }
 
 /// A [`Guess`] with the name of its file.
@@ -70,7 +73,17 @@ impl Report {
             PlacedGuess { key, file, line: origin.number, text }
         };
         let guesses = log.reader.guesses().into_iter().map(placed).collect();
+        let mut skipped = log.unused_lines();
+        let rest = |reason| Omission::described(OmissionKind::Line, "the rest of the log", reason);
+        match &outcome {
+            Outcome::Refused { file, line, answer: Answer::Unknown, .. } => {
+                skipped.add(rest(format!("evc has found no run that explains {file}:{line}")));
+            }
+            Outcome::Interrupted => skipped.add(rest("evc was interrupted".to_owned())),
+            Outcome::Explained | Outcome::Faulty | Outcome::Refused { .. } => {}
+        }
         Self {
+            skipped,
             name,
             outcome,
             totals,
@@ -85,14 +98,22 @@ impl Report {
 
     /// [`Answer::Yes`] if a run without faults explains the log, and violates no claim.
     pub fn answer(&self) -> Answer {
-        let of_run = match self.outcome {
-            Outcome::Explained => Answer::Yes,
-            Outcome::Faulty => Answer::No,
-            Outcome::Refused { answer, .. } => answer,
-            Outcome::Interrupted => Answer::Unknown,
+        let is_refuted = match self.outcome {
+            Outcome::Explained | Outcome::Interrupted => false,
+            Outcome::Faulty => true,
+            Outcome::Refused { answer, .. } => answer == Answer::No,
         };
-        let verdicts = self.verdicts.iter().flat_map(Verdicts::all);
-        verdicts.map(claims::answer).fold(of_run, Answer::max)
+        if is_refuted || self.verdicts.as_ref().and_then(verdicts::violated).is_some() {
+            return Answer::No;
+        }
+        self.left_out().answer()
+    }
+
+    /// Returns the lines and the claims that were not checked.
+    pub fn left_out(&self) -> LeftOut {
+        let mut left_out = self.verdicts.as_ref().map(unevaluated_claims).unwrap_or_default();
+        left_out.add_all(&self.skipped);
+        left_out
     }
 
     /// The steps of the [`run`](Self::run).
@@ -106,7 +127,8 @@ impl Report {
     }
 
     /// The run or the refused line, and the verdicts.
-    pub fn text(&self, Style { palette, .. }: &Style) -> String {
+    pub fn text(&self, style: &Style) -> String {
+        let palette = &style.palette;
         let mut text = String::new();
         if let Outcome::Refused { file, line, item, answer } = &self.outcome {
             let name = &self.name;
@@ -123,7 +145,7 @@ impl Report {
             text += &format!("guess at {file}:{line}: {guess}\n");
         }
         text.extend(self.verdicts.iter().map(|verdicts| verdicts::text(verdicts, palette)));
-        text + &self.help
+        text + &self.help + &self.left_out().text(style)
     }
 
     /// The report as one line of JSON. The manual describes the members.
@@ -167,7 +189,7 @@ impl Report {
             refused,
             claims: self.verdicts.iter().flat_map(verdicts::json).map(json::raw).collect(),
         };
-        json::line("conform", self.answer(), &details)
+        json::line("conform", self.answer(), &self.left_out(), &details)
     }
 }
 

@@ -7,13 +7,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use evc_base::counted;
 use evc_driver::Files;
 use evc_sim::{Counterexample, Survey};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 use super::arguments::Arguments;
 use super::mixed_tally::MixedTally;
 use super::part::{FORMAT, REPORT_START, Report};
 use crate::answer::Answer;
 use crate::error::{Error, Result};
+use crate::json;
+use crate::left_out::{LeftOut, Omission, OmissionKind};
+use crate::sim::omissions::of_survey_settings;
+use crate::style::Style;
 use crate::verify::Tally;
 
 /// The greatest number of missing parts that are named.
@@ -28,6 +32,40 @@ pub struct Joined {
     pub text: String,
     /// The shortest run with a violation; otherwise one that seems to stall.
     pub worst: Option<Counterexample>,
+}
+
+/// The sum of the results of some parts, with the list of what they have left out.
+#[non_exhaustive]
+pub struct Sum {
+    /// The answer, the text and the counterexample. The text includes the list.
+    pub joined: Joined,
+    /// What the parts have not checked, and the parts that are missing.
+    pub left_out: LeftOut,
+    /// The number of parts that have reported.
+    pub parts: usize,
+}
+
+impl Sum {
+    /// Returns the report as one line of JSON. The manual describes the members.
+    pub fn json(&self) -> String {
+        #[derive(Serialize)]
+        struct Details<'a> {
+            verdict: &'a str,
+            summary: &'a str,
+            parts: usize,
+            seed: Option<u64>,
+        }
+        let Joined { answer, text, worst } = &self.joined;
+        let verdict = match answer {
+            Answer::Yes => "no violation found",
+            Answer::Unknown => "incomplete",
+            Answer::No => "violated",
+        };
+        let summary = text.lines().next().expect("the text begins with the number of parts");
+        let seed = worst.as_ref().map(|run| run.seed);
+        let details = Details { verdict, summary, parts: self.parts, seed };
+        json::line("join", *answer, &self.left_out, &details)
+    }
 }
 
 /// The results of `evc sim` or `evc verify`.
@@ -46,6 +84,28 @@ impl Results {
             Self::Search(tally) => tally.worst.as_ref(),
             Self::Mixed(tally) => tally.worst.as_ref(),
         }
+    }
+
+    /// Lists what the parts that have reported have left out.
+    fn left_out(&self) -> LeftOut {
+        let mut left_out = LeftOut::default();
+        let runs = |reason| Omission::described(OmissionKind::Run, "some runs", reason);
+        match self {
+            Self::Runs(survey) => {
+                let names = survey.unevaluated().into_iter().map(|claim| claim.name);
+                let reason = "some runs have the verdict `not evaluated`";
+                left_out.add(Omission::named(OmissionKind::Claim, names, reason));
+                left_out.add_all(&of_survey_settings(survey));
+            }
+            Self::Search(tally) if tally.worst.is_none() && !tally.is_complete => {
+                left_out.add(runs("no part has covered all states"));
+            }
+            Self::Mixed(tally) if tally.worst.is_none() && !tally.suffices() => {
+                left_out.add(runs("a part is incomplete, as its output explains"));
+            }
+            Self::Search(_) | Self::Mixed(_) => {}
+        }
+        left_out
     }
 
     fn join(&mut self, other: Self) -> Result {
@@ -86,12 +146,21 @@ impl Placed {
     }
 }
 
+/// Like [`sum`], but the list of what was left out is only in the text.
+///
+/// # Errors
+/// Those of [`sum`].
+pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
+    Ok(sum(files, paths)?.joined)
+}
+
 /// Adds up the lines of parts in some files.
 ///
 /// # Errors
 /// If a line is damaged, the parts belong to different searches, or two jobs have runs in common.
-pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
-    let all = read(files, paths)?;
+pub fn sum(files: &dyn Files, paths: &[String]) -> Result<Sum> {
+    let mut left_out = LeftOut::default();
+    let all = read(files, paths, &mut left_out)?;
     let count = count_parts(&all)?;
     check_seeds(&all)?;
     // A part that was run again counts once. With a limit of time, its results may differ.
@@ -113,47 +182,47 @@ pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
     let total = u64::from(count) * seeds.len() as u64;
     let absent = total - parts.len() as u64;
     let jobs = if seeds.len() > 1 { format!(" of {} jobs", seeds.len()) } else { String::new() };
-    let mut text = format!("{} of {}{jobs}\n", parts.len(), counted(total, "part"));
+    let reported = parts.len();
+    let head = format!("{reported} of {}{jobs}\n", counted(total, "part"));
 
     let mut results = parts.into_values();
     let mut sum = results.next().expect("a part has reported");
     results.try_for_each(|other| sum.join(other))?;
-    let is_complete = match &sum {
-        Results::Runs(survey) => {
-            text += &survey.text();
-            let is_evaluated = survey.is_evaluated();
-            if !is_evaluated && survey.worst.is_none() {
-                text += "incomplete: some claims were not evaluated in some runs\n";
-            }
-            is_evaluated && missing.is_empty()
-        }
-        Results::Search(tally) => {
-            text += &tally.text();
-            tally.is_complete
-        }
-        Results::Mixed(tally) => {
-            text += &tally.text();
-            tally.suffices() && missing.is_empty()
-        }
-    };
-    if !missing.is_empty() {
-        let more = if absent > missing.len() as u64 { ", …" } else { "" };
-        text += &format!("missing parts: {}{more}\n", missing.join(", "));
+    if absent > 0 {
+        let reason = "no line has the results";
+        let omission = if absent > missing.len() as u64 {
+            let description = format!("the {absent} parts {}, …", missing.join(", "));
+            Omission::described(OmissionKind::Part, description, reason)
+        } else {
+            Omission::named(OmissionKind::Part, missing, reason)
+        };
+        // A part that has visited all states makes the others unnecessary.
+        let is_unneeded = matches!(&sum, Results::Search(tally) if tally.is_complete);
+        left_out.add(omission.accepted_if(is_unneeded));
     }
-    let answer = match sum.worst() {
-        Some(_) => Answer::No,
-        None if is_complete => Answer::Yes,
-        None => Answer::Unknown,
+    left_out.add_all(&sum.left_out());
+    let style = &Style::PLAIN;
+    let body = match &sum {
+        Results::Runs(survey) => survey.text() + &left_out.text(style),
+        Results::Search(tally) => left_out.above_last_line(&tally.text(), style),
+        Results::Mixed(tally) => left_out.above_last_line(&tally.text(), style),
     };
+    let answer = if sum.worst().is_some() { Answer::No } else { left_out.answer() };
     let stall = if let Results::Mixed(tally) = &sum { tally.stall.as_ref() } else { None };
-    Ok(Joined { answer, text, worst: sum.worst().or(stall).cloned() })
+    let joined = Joined { answer, text: head + &body, worst: sum.worst().or(stall).cloned() };
+    Ok(Sum { joined, left_out, parts: reported })
 }
 
-/// The reports in some files, whose other lines are ignored.
-fn read(files: &dyn Files, paths: &[String]) -> Result<Vec<Placed>> {
+/// Reads the reports in some files, whose other lines are ignored. A file without any report is
+/// added to `left_out`.
+fn read(files: &dyn Files, paths: &[String], left_out: &mut LeftOut) -> Result<Vec<Placed>> {
     let mut all = Vec::new();
     for file in paths {
         let text = files.load(file)?;
+        if !text.contains(REPORT_START) {
+            let reason = "the line of a part is missing";
+            left_out.add(Omission::named(OmissionKind::File, [file], reason).accepted());
+        }
         for (line, number) in text.lines().zip(1..) {
             // A log may have the name of a pod or a time before each line.
             let Some(json) = line.find(REPORT_START).and_then(|at| line.get(at..)) else {

@@ -86,7 +86,7 @@ impl Report {
             trial: self.verdicts.as_ref().map(text::search),
             search: self.search().map(|search| search.json()),
         };
-        json::line("prove", self.answer(), &details)
+        json::line("prove", self.answer(), &self.left_out(), &details)
     }
 }
 

@@ -9,9 +9,10 @@ use evc_runtime::trace::Trace;
 
 use super::interim::Outcome;
 use super::runs::FalseLemma;
-use super::text;
 use super::verdicts::Verdicts;
+use super::{omissions, text};
 use crate::answer::Answer;
+use crate::left_out::{LeftOut, Omission, OmissionKind};
 use crate::style::Style;
 use crate::verify::Case;
 
@@ -34,6 +35,10 @@ pub struct Report {
     pub(super) given_up: Option<String>,
     /// The results up to that moment, unless the verdicts were known.
     pub(super) interim: Vec<Outcome>,
+    /// The names of the claims that the settings do not ask for.
+    pub(super) unselected: Vec<String>,
+    /// Whether the only question is whether the specification is compiled as defined.
+    pub(super) is_only_sameness: bool,
 }
 
 /// Lemmas that evc has found.
@@ -64,13 +69,32 @@ impl Report {
     /// [`Answer::Yes`] if all claims are proved, and [`Answer::No`] if a run violates one. Without
     /// verdicts on claims, it answers whether the specification is compiled as defined.
     pub fn answer(&self) -> Answer {
-        match (self.search(), &self.verdicts, &self.sameness) {
-            _ if self.given_up.is_some() => Answer::Unknown,
-            (Some(search), ..) => search.answer().max(Answer::Unknown),
-            (None, Some(verdicts), _) => text::conclusion(verdicts).0,
-            (None, None, Some(sameness)) => text::sameness(sameness, &self.sources).0,
-            (None, None, None) => unreachable!("a proof gives up, or compares the automaton"),
+        let is_refuted = self.search().is_some_and(|search| search.answer() == Answer::No)
+            || matches!(self.sameness, Some(Sameness::Differs(_)));
+        if is_refuted && self.given_up.is_none() { Answer::No } else { self.left_out().answer() }
+    }
+
+    /// Returns what was not proved. The list is empty if the report has a counterexample.
+    pub fn left_out(&self) -> LeftOut {
+        let mut left_out = LeftOut::default();
+        let claims = |which, reason: &str| Omission::described(OmissionKind::Claim, which, reason);
+        match (&self.given_up, self.search(), &self.verdicts, &self.sameness) {
+            (Some(reason), ..) => left_out.add(claims("the rest of the proof", reason)),
+            (None, Some(search), ..) if search.answer() == Answer::No => {}
+            (None, Some(_), ..) => {
+                left_out.add(claims("all claims", "the specification is not compiled as defined"));
+            }
+            (None, None, Some(verdicts), _) => {
+                left_out = omissions::left_out(verdicts, &self.unselected);
+            }
+            (None, None, None, Some(Sameness::Equal | Sameness::Differs(_))) => {}
+            (None, None, None, Some(Sameness::Undecided(_) | Sameness::NotChecked(_))) => {
+                let which = "the claim that the specification is compiled as defined";
+                left_out.add(claims(which, omissions::NO_PROOF));
+            }
+            (None, None, None, None) => unreachable!("a proof gives up, or compares the automaton"),
         }
+        left_out
     }
 
     /// The verdicts of the prover. The [`search`](Self::search) may take them back.
@@ -125,7 +149,9 @@ impl Report {
         let text = match section {
             Section::Sameness => self.sameness.as_ref().map(|sameness| {
                 let (answer, words) = text::sameness(sameness, &self.sources);
-                format!("compiled as defined: {}\n", text::styled(answer, &words, palette))
+                let line =
+                    format!("compiled as defined: {}\n", text::styled(answer, &words, palette));
+                if self.is_only_sameness { self.left_out().text(style) + &line } else { line }
             }),
             Section::Learned => self
                 .learned
@@ -139,16 +165,25 @@ impl Report {
                     "help: with these lines at the end of `{path}`, evc proves more:\n\n{text}\n"
                 )
             }),
-            Section::Conclusion => match (&self.given_up, self.search()) {
-                (Some(reason), _) => Some(text::given_up(reason, &self.interim, palette)),
-                (None, Some(search)) => Some(format!("\n{}", search.text(style))),
-                (None, None) => self.verdicts.as_ref().map(|verdicts| {
-                    let (answer, words) = text::conclusion(verdicts);
-                    text::styled(answer, &words, palette)
-                }),
-            },
+            Section::Conclusion => {
+                self.conclusion(style).map(|text| self.left_out().above_last_line(&text, style))
+            }
         };
         text.unwrap_or_default()
+    }
+
+    /// Returns the last line, or the run that violates a claim. With only a comparison of the
+    /// automaton, there is neither.
+    fn conclusion(&self, style: &Style) -> Option<String> {
+        let palette = &style.palette;
+        match (&self.given_up, self.search()) {
+            (Some(reason), _) => Some(text::given_up(reason, &self.interim, palette)),
+            (None, Some(search)) => Some(format!("\n{}", search.text(style))),
+            (None, None) => {
+                let words = text::conclusion(self.verdicts.as_ref()?);
+                Some(text::styled(self.answer(), &words, palette))
+            }
+        }
     }
 
     /// The report for a specification before any result.
@@ -163,6 +198,8 @@ impl Report {
             violation: None,
             given_up: None,
             interim: Vec::new(),
+            unselected: Vec::new(),
+            is_only_sameness: false,
         }
     }
 

@@ -106,6 +106,8 @@ pub fn prove_draft(
         let mut report = Report::new(specification.path(), specification.analysis.sources.clone());
         let interim = &Interim::new(host);
         let prover = Prover { specification, settings, draft, host, interim };
+        report.is_only_sameness = settings.only_same;
+        report.unselected = prover.unselected_claims();
         match prover.fill(&mut report, &mut show) {
             Ok(()) => {}
             Err(Stop::Failed(error)) => return Err(error),
@@ -294,12 +296,28 @@ impl Prover<'_> {
 
     /// The keyword and the name of each selected claim of the specification.
     fn claims(&self) -> Vec<(&'static str, String)> {
+        let check = &self.settings.check;
+        let mut claims = self.all_claims();
+        claims.retain(|(_, name)| check.is_empty() || check.contains(name));
+        claims
+    }
+
+    /// Returns the names of the claims that are not selected.
+    fn unselected_claims(&self) -> Vec<String> {
+        let check = &self.settings.check;
+        if check.is_empty() {
+            return Vec::new();
+        }
+        let names = self.all_claims().into_iter().map(|(_, name)| name);
+        names.filter(|name| !check.contains(name)).collect()
+    }
+
+    /// Returns the keyword and the name of each claim of the specification.
+    fn all_claims(&self) -> Vec<(&'static str, String)> {
         let Analysis { hir, sources, .. } = &self.specification.analysis;
         let names = Reference::definitions(hir, sources, &vec![None; hir.params.len()]);
         let names = names.expect("no parameter has a wrong value");
-        let check = &self.settings.check;
-        let all = names.claims().into_iter().map(|claim| (names.kind(claim), names.name(claim)));
-        all.filter(|(_, name)| check.is_empty() || check.contains(name)).collect()
+        names.claims().into_iter().map(|claim| (names.kind(claim), names.name(claim))).collect()
     }
 
     /// Calls a prover with the choices of the draft.

@@ -79,12 +79,6 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
             text += &run(lemma, style);
         }
     }
-    if !verdicts.searched.is_empty() {
-        text += &format!(
-            "not tried, and left to the searches of `evc verify`: {}\n",
-            listed(&verdicts.searched)
-        );
-    }
     let is_inductive = |judgement: &Judgement| {
         matches!(judgement.verdict, Verdict::Proved | Verdict::Vacuous | Verdict::NoStep)
     };
@@ -157,16 +151,15 @@ pub fn kind(judgement: &Judgement) -> &'static str {
     if judgement.is_lemma { "lemma" } else { judgement.kind }
 }
 
-/// The answer for all claims, and the last line.
-pub fn conclusion(verdicts: &Verdicts) -> (Answer, String) {
+/// The last line.
+pub fn conclusion(verdicts: &Verdicts) -> String {
     let Verdicts { findings, searched, .. } = verdicts;
     if !searched.is_empty() && findings.judgements.iter().all(|judgement| judgement.is_lemma) {
-        return (Answer::Unknown, "not proved: the proof leaves out each claim\n".to_owned());
+        return "not proved: the proof leaves out each claim\n".to_owned();
     }
-    let answers = findings.judgements.iter().map(|judgement| answer(&judgement.verdict));
     let is_open = |judgement: &&Judgement| answer(&judgement.verdict) != Answer::Yes;
     let open: Vec<&Judgement> = findings.judgements.iter().filter(is_open).collect();
-    let text = match (answers.len(), open.len()) {
+    match (findings.judgements.len(), open.len()) {
         (_, 0) if !searched.is_empty() => format!(
             "proved, for any number of processes; the proof leaves out {}{}\n",
             counted(searched.len() as u64, "claim"),
@@ -179,8 +172,7 @@ pub fn conclusion(verdicts: &Verdicts) -> (Answer, String) {
         }
         (1, _) => "not proved\n".to_owned(),
         _ => format!("not proved: {}\n", shortfall(&findings.judgements, &open)),
-    };
-    (answers.max().unwrap_or(Answer::Unknown), text)
+    }
 }
 
 /// The clause of the last line for the claims that the short search has found vacuous, if any.
@@ -239,7 +231,8 @@ pub fn limit(seconds: u64) -> String {
     format!("the limit of {} was reached", counted(seconds, "second"))
 }
 
-fn answer(verdict: &Verdict) -> Answer {
+/// Returns whether a verdict of the prover is a proof.
+pub fn answer(verdict: &Verdict) -> Answer {
     match verdict {
         Verdict::Proved => Answer::Yes,
         Verdict::NotProved(_)

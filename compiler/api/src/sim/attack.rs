@@ -10,6 +10,7 @@ use evc_sim::Simulation;
 use evc_sim::attack::{self, Attacked, End, NoAttack, Series};
 use serde_json::json;
 
+use super::omissions::refused_claim;
 use super::prepared::Prepared;
 use super::report::{Order, Report};
 use super::settings::Settings;
@@ -17,6 +18,8 @@ use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::error::Result;
 use crate::host::Host;
+use crate::json::with_left_out;
+use crate::left_out::LeftOut;
 use crate::style::Style;
 
 /// What a user asks of an attacker.
@@ -110,9 +113,17 @@ impl AttackReport {
     pub fn answer(&self) -> Answer {
         match &self.result {
             Ok(attack::Report { end: End::Violated, .. }) => Answer::No,
-            Ok(_) => Answer::Yes,
-            Err(_) => Answer::Unknown,
+            Ok(_) | Err(_) => self.left_out().answer(),
         }
+    }
+
+    /// Returns the claim, if the attacker could not evaluate it.
+    pub fn left_out(&self) -> LeftOut {
+        let mut left_out = LeftOut::default();
+        if self.result.is_err() {
+            left_out.add(refused_claim(&self.claim));
+        }
+        left_out
     }
 
     /// The results of the series, the run and the verdict.
@@ -131,7 +142,8 @@ impl AttackReport {
         };
         let series = self.series.iter().map(Series::to_string);
         let before: String = series.chain(self.run.iter().map(|run| run.text(style))).collect();
-        format!("{before}attack on {}: {verdict}\n", self.claim)
+        let left_out = self.left_out().text(style);
+        format!("{before}{left_out}attack on {}: {verdict}\n", self.claim)
     }
 
     /// The verdict, as a line of JSON.
@@ -151,7 +163,7 @@ impl AttackReport {
                 json!({"claim": self.claim, "attack": "not evaluated", "reason": reason.to_string()})
             }
         };
-        format!("{line}\n")
+        with_left_out(&line.to_string(), &self.left_out()) + "\n"
     }
 }
 

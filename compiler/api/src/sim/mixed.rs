@@ -6,16 +6,17 @@ use std::sync::Arc;
 
 use evc_chart::Palette;
 use evc_config::{Byzantine, Limits};
-use evc_search::Limit;
 use evc_sim::{Claims, Run};
-use evc_verify::{Conclusion, Mixing, Share, SingleRun, Status};
+use evc_verify::{Mixing, Share, SingleRun};
 
+use super::omissions;
 use super::report::{Order, Report};
 use super::settings::{Engine, Settings};
 use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::error::{Error, Result};
 use crate::host::Host;
+use crate::left_out::LeftOut;
 use crate::style::Style;
 use crate::verify::{self, Question};
 
@@ -53,8 +54,10 @@ pub fn mixed_run(
     let SingleRun { trace, journal } = case.findings.single_run.expect("it was asked for");
     let run = Run::recorded(trace, Some(journal));
     let claims = Claims::of(&case.scope.deployment, &settings.check, false)?;
+    let verdicts = claims.map(|claims| claims.judge(&run)).transpose()?;
     Ok(Report {
-        verdicts: claims.map(|claims| claims.judge(&run)).transpose()?,
+        left_out: omissions::of_run(&run, verdicts.as_ref(), settings.no_claims),
+        verdicts,
         deployment: Arc::new(case.scope.deployment),
         run,
         order: Order::Mixed { seed: settings.run.seed },
@@ -141,15 +144,12 @@ impl MixedReport {
     /// [`Answer::No`] if a run violates a claim or faults, and [`Answer::Unknown`] if a stall is
     /// suspected, a claim was not evaluated, or the runs were stopped.
     pub fn answer(&self) -> Answer {
-        let is_through = |case: &verify::Case| {
-            matches!(case.findings.conclusion(), Conclusion::Cut(Limit::Runs(_), _))
-                && case.findings.stall.is_none()
-                && case.findings.claims.iter().all(|judgement| judgement.status == Status::Covered)
-        };
-        match self.search.answer() {
-            Answer::Unknown if self.search.cases().iter().all(is_through) => Answer::Yes,
-            answer => answer,
-        }
+        if self.search.answer() == Answer::No { Answer::No } else { self.left_out().answer() }
+    }
+
+    /// Returns what the runs have not checked.
+    pub fn left_out(&self) -> LeftOut {
+        self.search.left_out_of_sample()
     }
 
     /// The coverage, the verdicts and the run that was found, for each set of liars.
@@ -161,7 +161,8 @@ impl MixedReport {
             }
             Answer::No | Answer::Unknown => case.text(style),
         };
-        self.search.cases().iter().map(text).collect()
+        let cases: String = self.search.cases().iter().map(text).collect();
+        self.left_out().above_last_line(&cases, style)
     }
 }
 

@@ -11,6 +11,7 @@ use evc_runtime::sim::Schedule;
 use evc_sim::network::{self, Environment};
 use evc_sim::{Claims, Needs, Recorded, Resources, Run, Scheme, Simulation, Verdicts};
 
+use super::omissions;
 use super::report::{Order, Report};
 use super::settings::{Engine, Settings};
 use crate::deployment::Deployment;
@@ -188,7 +189,9 @@ impl<'a> Prepared<'a> {
         notes.for_each(|note| self.host.note(note));
         let verdicts: Option<Verdicts> = claims.map(|claims| claims.judge(&run)).transpose()?;
         let deployment = self.deployment.clone();
+        let skips_claims = omissions::skips_claims(&deployment, self.settings.no_claims);
         Ok(Report {
+            left_out: omissions::of_run(&run, verdicts.as_ref(), skips_claims),
             deployment,
             run,
             verdicts,

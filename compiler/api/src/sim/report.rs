@@ -13,14 +13,16 @@ use super::settings::Window;
 use crate::answer::Answer;
 use crate::chart_format::ChartFormat;
 use crate::drawing::Drawing;
+use crate::left_out::LeftOut;
 use crate::style::Style;
-use crate::verdicts;
+use crate::{json, verdicts};
 
 /// A finished run, with the verdicts on its claims.
 pub struct Report {
     pub(super) deployment: Arc<Deployment>,
     pub(super) run: Run,
     pub(super) verdicts: Option<Verdicts>,
+    pub(super) left_out: LeftOut,
     pub(super) order: Order,
     pub(super) window: Window,
     /// The same run with its states, if it is short and violates a claim.
@@ -40,16 +42,18 @@ pub(super) enum Order {
 }
 
 impl Report {
-    /// [`Answer::No`] if the run violates a claim, and [`Answer::Unknown`] if evc refuses one.
-    /// [`Answer::Yes`] does not say that each claim held: the [verdicts](Self::verdicts) tell which
-    /// this run leaves open.
+    /// [`Answer::No`] if the run violates a claim. Otherwise the list of what was
+    /// [left out](Self::left_out) decides.
     pub fn answer(&self) -> Answer {
-        let mut all = self.verdicts().into_iter().flat_map(Verdicts::all);
         match self.verdicts().and_then(verdicts::violated) {
             Some(_) => Answer::No,
-            None if all.any(|verdict| verdict.is_refusal()) => Answer::Unknown,
-            None => Answer::Yes,
+            None => self.left_out.answer(),
         }
+    }
+
+    /// Returns what the run has not checked.
+    pub fn left_out(&self) -> &LeftOut {
+        &self.left_out
     }
 
     /// The verdicts, if there are claims.
@@ -70,13 +74,18 @@ impl Report {
         self.run.write_trace(out)
     }
 
-    /// Writes the trace, and then a line of JSON for each verdict.
+    /// Writes the trace, and then a line of JSON for each verdict. The last of these also has the
+    /// list of what was left out.
     ///
     /// # Errors
     /// As [`Self::write_trace`].
     pub fn write_json(&self, out: &mut dyn Write) -> io::Result<()> {
         self.write_trace(out)?;
-        self.verdicts.iter().flat_map(verdicts::json).try_for_each(|line| writeln!(out, "{line}"))
+        let mut lines: Vec<String> = self.verdicts.iter().flat_map(verdicts::json).collect();
+        if let Some(last) = lines.last_mut() {
+            *last = json::with_left_out(last, &self.left_out);
+        }
+        lines.iter().try_for_each(|line| writeln!(out, "{line}"))
     }
 
     /// The chart of the whole run.
@@ -91,7 +100,8 @@ impl Report {
 
     /// The chart, the totals and the verdicts. A short run with a violation also has the effect of
     /// each step.
-    pub fn text(&self, Style { palette, columns }: &Style) -> String {
+    pub fn text(&self, style: &Style) -> String {
+        let Style { palette, columns } = style;
         let mut text = String::new();
         if self.order != Order::Interactive {
             let part = self.window.part(self.chart(), Some(PRINTED_EVENTS_MAX));
@@ -102,7 +112,7 @@ impl Report {
         }
         text += &summary(&self.run);
         text.extend(self.verdicts().map(|verdicts| verdicts::text(verdicts, palette)));
-        text
+        text + &self.left_out.text(style)
     }
 
     fn chart_of(&self, run: &Run) -> Chart {

@@ -14,7 +14,7 @@ use evc_search::{Coverage, Limit, Network, Verdict, Violation};
 use evc_verify::{Replayed, Scope, Setup, Unhandled, compare_engines};
 use serde::Serialize;
 
-use super::covered::{environment, incomplete};
+use super::covered::{environment, incomplete, limit_words};
 use super::explanation::steps;
 use super::settings::scope;
 use crate::answer::Answer;
@@ -23,6 +23,7 @@ use crate::drawing::Drawing;
 use crate::error::Result;
 use crate::host::{Host, with_generated};
 use crate::json::{self, Raw};
+use crate::left_out::{LeftOut, Omission, OmissionKind};
 use crate::specification::lower;
 use crate::style::Style;
 
@@ -34,6 +35,7 @@ pub struct Agreement {
     /// The number of local transitions on which the engines agree.
     agreed: u64,
     end: End,
+    left_out: LeftOut,
 }
 
 /// How a comparison has ended.
@@ -61,8 +63,18 @@ pub fn agree(
     settings: &evc_verify::Settings,
     host: &dyn Host,
 ) -> Result<Agreement> {
+    let byzantine =
+        settings.byzantine.as_ref().or(deployment.configuration.verify.byzantine.as_ref());
+    let has_liars = byzantine.is_some_and(|liars| !matches!(liars, Byzantine::Any(0)));
     let settings = evc_verify::Settings { byzantine: Some(Byzantine::Any(0)), ..settings.clone() };
-    stack::ample_once(|| compare(&scope(settings, deployment.copy(), host)?, host))
+    let mut agreement =
+        stack::ample_once(|| compare(&scope(settings, deployment.copy(), host)?, host))?;
+    if has_liars {
+        let reason = "`--agree` lets no node lie";
+        let omission = Omission::described(OmissionKind::Run, "the runs with liars", reason);
+        agreement.left_out.add(omission.accepted());
+    }
+    Ok(agreement)
 }
 
 fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<Agreement> {
@@ -86,9 +98,13 @@ fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<
     };
     let (report, agreed) = with_generated(host, deployment, &ir, search)?;
     supervisor.pause();
+    let mut left_out = LeftOut::default();
     let end = match report.verdict {
         Verdict::Verified => End::Identical,
-        Verdict::Incomplete(limit) => End::Cut(limit),
+        Verdict::Incomplete(limit) => {
+            left_out.add(Omission::described(OmissionKind::Run, "some runs", limit_words(limit)));
+            End::Cut(limit)
+        }
         Verdict::Unshown(..) => unreachable!("an unreduced search always has a trace"),
         Verdict::Violated(found) => {
             let Replayed { trace, journal, .. } = setup.replay(&found.choices)?;
@@ -102,17 +118,33 @@ fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<
         }
     };
     let name = deployment.name();
-    Ok(Agreement { name, network: bounds.network, coverage: report.coverage, agreed, end })
+    Ok(Agreement {
+        name,
+        network: bounds.network,
+        coverage: report.coverage,
+        agreed,
+        end,
+        left_out,
+    })
 }
 
 impl Agreement {
     /// [`Answer::Yes`] if the engines agree in all states.
     pub fn answer(&self) -> Answer {
         match self.end {
-            End::Identical => Answer::Yes,
-            End::Cut(_) => Answer::Unknown,
+            End::Identical | End::Cut(_) => self.left_out.answer(),
             End::Different(_) => Answer::No,
         }
+    }
+
+    /// Returns what the comparison has not covered.
+    pub fn left_out(&self) -> &LeftOut {
+        &self.left_out
+    }
+
+    /// Adds what the caller has left out around this comparison, such as files.
+    pub fn leave_out(&mut self, more: &LeftOut) {
+        self.left_out.add_all(more);
     }
 
     fn difference(&self) -> Option<&Difference> {
@@ -132,7 +164,11 @@ impl Agreement {
 
     /// The coverage and the verdict, with the run in which the engines differ.
     pub fn text(&self, style: &Style) -> String {
-        let Self { name, network, coverage, agreed, end } = self;
+        self.left_out.above_last_line(&self.findings_text(style), style)
+    }
+
+    fn findings_text(&self, style: &Style) -> String {
+        let Self { name, network, coverage, agreed, end, .. } = self;
         let Coverage { states, transitions, .. } = coverage;
         let last = match end {
             End::Identical => "identical\n".to_owned(),
@@ -174,7 +210,7 @@ impl Agreement {
             difference: self.difference().map(|difference| &*difference.reason),
             trace: self.trace().map(json::trace),
         };
-        json::line("verify", self.answer(), &details)
+        json::line("verify", self.answer(), &self.left_out, &details)
     }
 }
 

@@ -1,15 +1,14 @@
-//! The search with one set of liars, and its answer.
+//! The search with one set of liars, and its findings.
 
 use evc_chart::sequence::Chart;
 use evc_deployment::history::{Deed, Incident};
 use evc_reference::Reference;
 use evc_runtime::Loc;
 use evc_runtime::trace::Trace;
-use evc_search::{Coverage, Faults};
+use evc_search::Coverage;
 use evc_verify::{Conclusion, End, Findings, Found, Length, Scope, Status};
 
 use super::upgrade::Upgrade;
-use crate::answer::Answer;
 use crate::drawing::Drawing;
 use crate::verdicts::{marked, marked_lemma};
 
@@ -25,6 +24,8 @@ pub struct Case {
     pub(super) goal: Option<String>,
     /// The upgrade of the scope, as the settings name it.
     pub(super) upgrade: Option<Upgrade>,
+    /// Whether no other search of its verification follows.
+    pub(super) is_last: bool,
 }
 
 impl Case {
@@ -33,29 +34,10 @@ impl Case {
         self.scope.liars.first().expect("a case has one set of liars")
     }
 
-    /// The answer to the question of the search. A run that reaches a goal violates the claim that
-    /// none does.
-    pub fn answer(&self) -> Answer {
-        // A specification without claims may be checked only for faults. But if it defines
-        // propositions, the user has probably forgotten to claim them.
-        let asks_nothing = self.findings.claims.is_empty()
-            && (self.scope.bounds.faults == Faults::Allowed
-                || !self.reference.unclaimed().is_empty());
-        match (self.findings.conclusion(), &self.goal) {
-            (Conclusion::Violated, None) => Answer::No,
-            (Conclusion::Violated, Some(_)) => Answer::Yes,
-            (Conclusion::Verified | Conclusion::Vacuous, Some(_)) => Answer::No,
-            (Conclusion::Verified, None) if !asks_nothing => Answer::Yes,
-            (
-                Conclusion::Verified
-                | Conclusion::Vacuous
-                | Conclusion::Miscompiled
-                | Conclusion::Cut(..)
-                | Conclusion::Undecided
-                | Conclusion::MoreLies(_),
-                _,
-            ) => Answer::Unknown,
-        }
+    /// Whether this is the last search of its verification. The
+    /// [ending](super::Report::ending) of the report includes the text of that search.
+    pub fn is_last(&self) -> bool {
+        self.is_last
     }
 
     /// Whether a run has decided the question, so that other sets of liars do not matter.
@@ -65,13 +47,8 @@ impl Case {
 
     /// The verdict on the claim with a name, if there is such a claim.
     pub fn status(&self, name: &str) -> Option<&Status> {
-        self.statuses(name).first().copied()
-    }
-
-    /// The verdicts on all claims with a name.
-    pub(super) fn statuses(&self, name: &str) -> Vec<&Status> {
-        let claims = self.findings.claims.iter();
-        claims.filter(|it| self.reference.name(it.claim) == name).map(|it| &it.status).collect()
+        let mut claims = self.findings.claims.iter();
+        claims.find(|it| self.reference.name(it.claim) == name).map(|it| &it.status)
     }
 
     /// The coverage of the larger search: that for liveness usually visits more states.

@@ -2,14 +2,16 @@
 
 use evc_base::{counted, joined};
 use evc_config::Expected;
-use evc_search::Limit;
-use evc_verify::{Conclusion, Status};
+use evc_verify::Status;
 
 use super::case::Case;
+use super::omissions::weakest_status;
+use super::selection::Expectation;
 use super::text::verdict_name;
 use crate::answer::Answer;
+use crate::left_out::LeftOut;
 
-/// The result of a comparison, or one difference.
+/// The result of a comparison.
 pub(super) struct Comparison {
     /// [`Answer::Unknown`] if the searches have left open whether an expectation is right.
     pub answer: Answer,
@@ -18,83 +20,66 @@ pub(super) struct Comparison {
 }
 
 impl Comparison {
-    /// Compares the verdicts of some searches with those that are expected of their claims.
-    pub(super) fn of(claims: &[(String, Expected)], cases: &[Case]) -> Self {
-        let of_claims = claims.iter().filter_map(|(name, verdict)| of_claim(name, *verdict, cases));
-        let mut differences: Vec<Self> = of_claims.collect();
-        differences.extend(cases.iter().filter_map(|case| of_search(case, claims)));
-        let Some(answer) = differences.iter().map(|difference| difference.answer).max() else {
-            return Self {
-                answer: Answer::Yes,
-                words: format!("as expected: {}", summary(claims)),
-            };
-        };
-        // After a violation, the other claims have no verdict.
-        differences.retain(|difference| difference.answer == answer);
-        let mut words: Vec<String> = differences.into_iter().map(|it| it.words).collect();
-        words.dedup();
-        let lead = if answer == Answer::No { "unexpected" } else { "incomplete" };
-        Self { answer, words: format!("{lead}: {}", words.join("; ")) }
+    /// Compares the verdicts of some searches with those that are expected of their claims. Unless
+    /// an expectation is refuted, the list of what the searches have left out decides.
+    pub(super) fn of(expectations: &[Expectation], cases: &[Case], left_out: &LeftOut) -> Self {
+        let mut refuted = Vec::new();
+        let mut undecided = Vec::new();
+        for Expectation { claim, name, verdict } in expectations {
+            let status = weakest_status(cases, *claim);
+            let found = verdict_name(status);
+            if found == verdict.words() {
+                continue;
+            }
+            let words = format!("`{name}` has the verdict `{found}`, not `{}`", verdict.words());
+            match status {
+                Status::Held(_) | Status::Violated | Status::Vacuous(_) | Status::Unsupposed(_) => {
+                    refuted.push(words);
+                }
+                Status::Covered | Status::Unasked | Status::NotEvaluated(_) => {
+                    undecided.push(words)
+                }
+            }
+        }
+        refuted.extend(cases.iter().filter_map(failure_without_claim).map(str::to_owned));
+        if !refuted.is_empty() {
+            return Self::new(Answer::No, "unexpected", refuted);
+        }
+        if left_out.answer() == Answer::Yes {
+            assert!(undecided.is_empty(), "the list has each claim that is undecided");
+            return Self::new(Answer::Yes, "as expected", vec![summary(expectations)]);
+        }
+        if undecided.is_empty() {
+            let open = left_out.omissions().iter().filter(|it| it.answer() != Answer::Yes);
+            undecided.extend(open.map(|omission| omission.reason().to_owned()));
+        }
+        Self::new(Answer::Unknown, "incomplete", undecided)
+    }
+
+    fn new(answer: Answer, lead: &str, mut reasons: Vec<String>) -> Self {
+        reasons.dedup();
+        Self { answer, words: format!("{lead}: {}", reasons.join("; ")) }
     }
 }
 
-/// The difference in the verdict on a claim, if there is one. With several sets of liars, the
-/// weakest verdict counts.
-fn of_claim(name: &str, expected: Expected, cases: &[Case]) -> Option<Comparison> {
-    let statuses = cases.iter().flat_map(|case| case.statuses(name));
-    let status = statuses.max().expect("each selected claim is in a search");
-    let answer = match status {
-        _ if verdict_name(status) == expected.words() => return None,
-        Status::Held(_) | Status::Violated | Status::Vacuous(_) | Status::Unsupposed(_) => {
-            Answer::No
-        }
-        Status::Covered | Status::Unasked | Status::NotEvaluated(_) => Answer::Unknown,
-    };
-    let found = verdict_name(status);
-    let words = format!("`{name}` has the verdict `{found}`, not `{}`", expected.words());
-    Some(Comparison { answer, words })
-}
-
-/// The result of a search that no verdict on a claim accounts for, if it has one.
-fn of_search(case: &Case, claims: &[(String, Expected)]) -> Option<Comparison> {
-    let findings = &case.findings;
-    let expects =
-        |verdict| claims.iter().any(|(name, own)| *own == verdict && case.status(name).is_some());
-    let has_fault = findings.found.as_ref().is_some_and(|found| found.claim.is_none());
-    let (answer, words) = match findings.conclusion() {
-        Conclusion::Miscompiled => {
-            (Answer::Unknown, "the specification is not compiled as defined")
-        }
-        Conclusion::Violated if findings.false_lemma.is_some() => (Answer::No, "a lemma is false"),
-        Conclusion::Violated if has_fault => (Answer::No, "a step faults"),
-        Conclusion::Violated => return None,
-        // Another set of liars may have the violation.
-        _ if expects(Expected::Violated) => return None,
-        _ if findings.remarks.unshown.is_some() => (Answer::Unknown, "a step of some run faults"),
-        _ if findings.stall.is_some() => (Answer::Unknown, "a stall is suspected"),
-        Conclusion::Cut(Limit::Stopped | Limit::Disk(_), _) => {
-            (Answer::Unknown, "the search has not reached its own limit")
-        }
-        Conclusion::Cut(..) | Conclusion::MoreLies(_) if !expects(Expected::NoViolationFound) => {
-            (Answer::Unknown, "the search has not covered all runs")
-        }
-        Conclusion::Verified if claims.is_empty() || case.answer() != Answer::Yes => {
-            (Answer::Unknown, "nothing is claimed")
-        }
-        Conclusion::Cut(..)
-        | Conclusion::MoreLies(_)
-        | Conclusion::Undecided
-        | Conclusion::Vacuous
-        | Conclusion::Verified => return None,
-    };
-    Some(Comparison { answer, words: words.to_owned() })
+/// Describes the counterexample of a search, if it has one that violates no claim.
+fn failure_without_claim(case: &Case) -> Option<&'static str> {
+    let found = case.findings.found.as_ref()?;
+    if case.findings.false_lemma.is_some() {
+        Some("a lemma is false")
+    } else if found.claim.is_none() {
+        Some("a step faults")
+    } else {
+        None
+    }
 }
 
 /// The verdicts in a few words. The claims that hold are only counted.
-fn summary(claims: &[(String, Expected)]) -> String {
-    let others = claims.iter().filter(|(_, verdict)| *verdict != Expected::Held);
-    let mut parts: Vec<_> = others.map(|(name, it)| format!("`{name}` {}", it.words())).collect();
-    let held = claims.len() - parts.len();
+fn summary(expectations: &[Expectation]) -> String {
+    let others = expectations.iter().filter(|it| it.verdict != Expected::Held);
+    let mut parts: Vec<_> =
+        others.map(|it| format!("`{}` {}", it.name, it.verdict.words())).collect();
+    let held = expectations.len() - parts.len();
     parts.extend((held > 0).then(|| format!("{} held", counted(held as u64, "claim"))));
     joined(&parts)
 }

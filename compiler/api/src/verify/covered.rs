@@ -17,12 +17,7 @@ const NAMED_MAX: usize = 8;
 /// Describes the coverage of a search that has reached a limit.
 pub fn incomplete(limit: Limit, coverage: &Coverage, network: Network) -> String {
     let Coverage { states, unexplored, depth_covered, .. } = coverage;
-    let limit = match limit {
-        Limit::Memory(bytes) => {
-            format!("the search needs more than {} MiB of memory", bytes >> 20)
-        }
-        limit => limit.to_string(),
-    };
+    let limit = limit_words(limit);
     let near = match depth_covered {
         0 => String::new(),
         depth => format!(", including all within {}", counted(*depth, "step")),
@@ -34,6 +29,14 @@ pub fn incomplete(limit: Limit, coverage: &Coverage, network: Network) -> String
     let environment = environment(network);
     let states = counted(*states, "state");
     format!("incomplete: {limit}. Covered {states}{near}, {environment}{rest}")
+}
+
+/// Says why a limit has ended a search, as in `there are more than 100 states`.
+pub fn limit_words(limit: Limit) -> String {
+    if let Limit::Memory(bytes) = limit {
+        return format!("the search needs more than {} MiB of memory", bytes >> 20);
+    }
+    limit.to_string()
 }
 
 /// The verdict for `count` sets of liars, if no run has decided the question. The searches with the

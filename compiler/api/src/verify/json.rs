@@ -93,7 +93,7 @@ impl Report {
             verdict: Verdict::of(&(last.last_line() + &self.conclusion(&Style::PLAIN))),
             searches: self.cases.iter().map(Case::json).collect(),
         };
-        json::line("verify", self.answer(), &details)
+        json::line("verify", self.answer(), &self.left_out, &details)
     }
 }
 
@@ -109,7 +109,7 @@ impl Abandoned {
         }
         let verdict = Verdict::of(&self.to_string());
         let details = Details { verdict, searches: [], unsearched: &self.unsearched };
-        json::line("verify", Answer::Unknown, &details)
+        json::line("verify", Answer::Unknown, &self.left_out(), &details)
     }
 }
 

@@ -10,9 +10,12 @@ use evc_search::{Coverage, Limit, Network};
 
 use super::case::Case;
 use super::comparison::Comparison;
-use super::covered::{all_liars, incomplete};
+use super::covered::{all_liars, incomplete, limit_words};
+use super::omissions::{self, Demand};
+use super::selection::Expectation;
 use super::vacuity;
 use crate::answer::Answer;
+use crate::left_out::{LeftOut, Omission, OmissionKind};
 use crate::style::Style;
 
 /// The results of a verification.
@@ -25,6 +28,7 @@ pub struct Report {
     pub(super) scenario: Option<String>,
     /// The comparison with the expected verdicts, unless the searches say the same by themselves.
     pub(super) comparison: Option<Comparison>,
+    pub(super) left_out: LeftOut,
 }
 
 impl Report {
@@ -46,20 +50,37 @@ impl Report {
     }
 
     /// Lets the answer say whether the claims have these verdicts.
-    pub(super) fn compare(&mut self, claims: &[(String, Expected)]) {
-        let comparison = Comparison::of(claims, &self.cases);
-        let is_usual = claims.iter().all(|(_, verdict)| *verdict == Expected::Held);
-        self.comparison = (!is_usual || comparison.answer != self.answer()).then_some(comparison);
+    pub(super) fn compare(&mut self, expectations: &[Expectation]) {
+        let comparison = Comparison::of(expectations, &self.cases, &self.left_out);
+        let is_usual = expectations.iter().all(|it| it.verdict == Expected::Held);
+        if !is_usual || comparison.answer != omissions::answer(&self.cases) {
+            self.comparison = Some(comparison);
+        }
+    }
+
+    /// Returns what the verification has not checked.
+    pub fn left_out(&self) -> &LeftOut {
+        &self.left_out
+    }
+
+    /// Adds what the caller has left out around this verification, such as scenarios or files.
+    pub fn leave_out(&mut self, more: &LeftOut) {
+        self.left_out.add_all(more);
+    }
+
+    /// Returns what random runs have left out, if nobody has asked for more than their number.
+    pub(crate) fn left_out_of_sample(&self) -> LeftOut {
+        omissions::left_out(&self.cases, Demand::Sample)
     }
 
     /// [`Answer::Yes`] if all claims are verified, or a run reaches the goal. If the
     /// [selection](super::Selection) has expectations, it says whether all of them are met.
     pub fn answer(&self) -> Answer {
-        if let Some(comparison) = &self.comparison {
-            return comparison.answer;
-        }
-        let is_open = self.cases.iter().any(|case| case.answer() == Answer::Unknown);
-        if is_open && !self.last().is_decisive() { Answer::Unknown } else { self.last().answer() }
+        let of_searches = match &self.comparison {
+            Some(comparison) => comparison.answer,
+            None => omissions::answer(&self.cases),
+        };
+        of_searches.max(self.left_out.answer())
     }
 
     /// The counterexample or the run to the goal; otherwise the last run that seems to stall.
@@ -72,10 +93,16 @@ impl Report {
         self.cases.iter().rev().find_map(Case::chart)
     }
 
-    /// The texts of all cases, and the [conclusion](Self::conclusion).
+    /// The texts of all cases but the last, and the [ending](Self::ending).
     pub fn text(&self, style: &Style) -> String {
-        let cases: String = self.cases.iter().map(|case| case.text(style)).collect();
-        cases + &self.conclusion(style)
+        let earlier = self.cases.iter().filter(|case| !case.is_last());
+        earlier.map(|case| case.text(style)).chain([self.ending(style)]).collect()
+    }
+
+    /// The text of the last case and the [conclusion](Self::conclusion), with the list of what was
+    /// left out above the last line.
+    pub fn ending(&self, style: &Style) -> String {
+        self.left_out.above_last_line(&(self.last().text(style) + &self.conclusion(style)), style)
     }
 
     /// The comparison with the expected verdicts, or the verdict on several sets of liars together.
@@ -118,13 +145,24 @@ pub struct Abandoned {
     pub unsearched: Vec<String>,
 }
 
+impl Abandoned {
+    /// Returns what was not checked.
+    pub fn left_out(&self) -> LeftOut {
+        let mut left_out = LeftOut::default();
+        left_out.add(Omission::described(OmissionKind::Run, "some runs", limit_words(self.limit)));
+        let reason = "evc had to abort an earlier search";
+        left_out.add(Omission::named(OmissionKind::Configuration, &self.unsearched, reason));
+        left_out
+    }
+}
+
 impl fmt::Display for Abandoned {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let &Self { limit, network, states, unexplored, .. } = self;
         if let Some(claim) = &self.suspect {
             writeln!(f, "a run that may violate {claim} was found but not confirmed")?;
         }
-        self.unsearched.iter().try_for_each(|path| writeln!(f, "not searched: `{path}`"))?;
+        f.write_str(&self.left_out().text(&Style::PLAIN))?;
         let coverage = Coverage { states, unexplored, ..Coverage::default() };
         writeln!(f, "{}", incomplete(limit, &coverage, network))
     }

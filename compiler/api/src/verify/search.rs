@@ -7,6 +7,7 @@ use evc_verify::{Engines, Findings, Lemmas, Scope, Share, Supervisor, Unhandled,
 
 use super::case::Case;
 use super::lemmas::ProofFile;
+use super::omissions::{self, Demand};
 use super::report::Report;
 use super::selection::Selection;
 use super::settings::{Engine, Settings, scope};
@@ -53,13 +54,12 @@ pub fn verify_selected(
         let settings = &selected.settings;
         let task = settings.resolve(deployment, host)?;
         let supervisor = host.supervisor(&task.scope.bounds);
-        let search = |scope: Scope, names: Option<&[String]>| -> Result<Case> {
+        let search = |scope: Scope, wanted: Option<&[Claim]>| -> Result<Case> {
             supervisor.resume();
             let reference = scope.deployment.reference()?;
             let mut claims = task.claims(&reference)?;
             let count = claims.len();
-            claims
-                .retain(|claim| names.is_none_or(|names| names.contains(&reference.name(*claim))));
+            claims.retain(|claim| wanted.is_none_or(|wanted| wanted.contains(claim)));
             // A draft of a proof must not change the verdict of an exhaustive search.
             let checks_lemmas = scope.bounds.mixing.share == Share::All
                 && task.goal.is_none()
@@ -73,24 +73,34 @@ pub fn verify_selected(
                 find_with(&scope, &reference, &claims, lemmas, engine, &*supervisor, host)?;
             supervisor.pause();
             let goal = task.goal().map(str::to_owned);
-            Ok(Case { scope, reference, findings, goal, upgrade: settings.upgrade.clone() })
+            let upgrade = settings.upgrade.clone();
+            Ok(Case { scope, reference, findings, goal, upgrade, is_last: false })
         };
+        let demand = selected.expectations().map_or(Demand::AllRuns, Demand::Verdicts);
+        let sets_of_liars = task.scope.liars.len();
+        let searches = selected.searches();
+        let mut left_out = selected.left_out.clone();
         let mut cases = Vec::new();
-        for names in selected.searches() {
+        for (number, wanted) in (1..).zip(&searches) {
+            let mut same_claims = Vec::new();
             for scope in task.scope.cases() {
-                let case = search(scope, names.as_deref())?;
+                let mut case = search(scope, wanted.as_deref())?;
+                let ends_search = case.is_decisive() || same_claims.len() + 1 == sets_of_liars;
+                case.is_last = ends_search && number == searches.len();
                 show(&case)?;
-                let is_decisive = case.is_decisive();
-                cases.push(case);
-                if is_decisive {
+                same_claims.push(case);
+                if ends_search {
                     break;
                 }
             }
+            left_out.add_all(&omissions::left_out(&same_claims, demand));
+            cases.append(&mut same_claims);
         }
-        let sets_of_liars = task.scope.liars.len();
         let scenario = selection.scenario().map(str::to_owned);
-        let mut report = Report { cases, sets_of_liars, scenario, comparison: None };
-        selected.claims.iter().filter(|_| selected.is_test).for_each(|it| report.compare(it));
+        let mut report = Report { cases, sets_of_liars, scenario, comparison: None, left_out };
+        if let Some(expectations) = selected.expectations() {
+            report.compare(expectations);
+        }
         Ok(report)
     })
 }
@@ -160,6 +170,6 @@ impl Case {
         claims.retain(|claim| is_wanted(&reference, *claim));
         let supervisor = host.supervisor(&scope.bounds);
         let findings = find(&scope, &reference, &claims, Engine::Interp, &*supervisor, host)?;
-        Ok(Self { scope, reference, findings, goal: None, upgrade: None })
+        Ok(Self { scope, reference, findings, goal: None, upgrade: None, is_last: true })
     }
 }

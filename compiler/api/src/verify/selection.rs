@@ -3,13 +3,14 @@
 use std::path::Path;
 
 use evc_base::{Diagnostic, codes};
-use evc_config::{Expectation, Expected, Scenario, Suite};
+use evc_config::{Expected, Scenario, Suite};
 use evc_driver::config::Override;
-use evc_reference::{NoClaim, Reference};
+use evc_reference::{Claim, NoClaim, Reference};
 
 use super::settings::{Question, Settings};
 use crate::deployment::{Deployment, read};
 use crate::error::{Diagnostics, Error, Result, claim_help};
+use crate::left_out::{LeftOut, Omission, OmissionKind};
 
 /// The claims of a verification, and whether it is a test. The default is all claims, without
 /// expectations. A search for a goal ignores the selection.
@@ -24,26 +25,40 @@ pub struct Selection {
     scenario: Option<Scenario>,
 }
 
+/// A claim with the verdict that it has to get. Several claims can have the same name.
+pub(super) struct Expectation {
+    pub claim: Claim,
+    pub name: String,
+    pub verdict: Expected,
+}
+
 /// A selection, applied to a verification.
 pub(super) struct Selected {
     /// The deployment with the parameters of the scenario, if there is one.
     pub deployment: Option<Deployment>,
     /// The settings with the failures of the scenario, and with each proposition that is named.
     pub settings: Settings,
-    /// The names of the claims, each with the verdict that it has to get; `None` for all claims.
-    pub claims: Option<Vec<(String, Expected)>>,
+    /// The claims, each with the verdict that it has to get; `None` for all claims.
+    pub claims: Option<Vec<Expectation>>,
+    /// The other claims.
+    pub left_out: LeftOut,
     /// Whether the configuration states these verdicts.
     pub is_test: bool,
 }
 
 impl Selection {
+    /// The reason for leaving out a claim, a scenario or a specification to which `only` does not
+    /// apply.
+    pub const OTHERS_SELECTED: &str = "`--only` selects other claims";
+
     /// The same selection in each scenario of a configuration that checks one of its claims, or a
     /// proposition that the settings name.
     pub fn scenarios(&self, deployment: &Deployment, settings: &Settings) -> Vec<Self> {
         let is_checked =
             |name: &String| matches!(&settings.question, Question::Claims(it) if it.contains(name));
         let is_named = |name: &String| self.only.contains(name) || is_checked(name);
-        let is_selected = |it: &Expectation| self.only.is_empty() || is_named(&it.claim.text);
+        let is_selected =
+            |it: &evc_config::Expectation| self.only.is_empty() || is_named(&it.claim.text);
         let all = deployment.configuration.suite.scenarios.iter();
         let wanted = all.filter(|scenario| scenario.expectations.iter().any(is_selected));
         wanted.map(|scenario| Self { scenario: Some(scenario.clone()), ..self.clone() }).collect()
@@ -56,8 +71,13 @@ impl Selection {
 
     /// Resolves the names, and lays the scenario below the settings.
     pub(super) fn apply(&self, deployment: &Deployment, settings: &Settings) -> Result<Selected> {
-        let mut selected =
-            Selected { deployment: None, settings: settings.clone(), claims: None, is_test: false };
+        let mut selected = Selected {
+            deployment: None,
+            settings: settings.clone(),
+            claims: None,
+            left_out: LeftOut::default(),
+            is_test: false,
+        };
         let suite = &deployment.configuration.suite;
         let is_suite = self.scenario.is_some() || self.has_expectations && !suite.is_empty();
         let Question::Claims(checked) = &settings.question else { return Ok(selected) };
@@ -80,14 +100,21 @@ impl Selection {
         let asked = [&self.only[..], checked].concat();
         let listed = table.into_iter().flatten().map(|expectation| &expectation.claim.text);
         let named: Vec<String> = asked.iter().chain(listed).cloned().collect();
-        let claims = evc_sim::claims(reference, &named)?;
-        let names = claims.into_iter().map(|claim| reference.name(claim));
-        let names = names.filter(|name| self.only.is_empty() || asked.contains(name));
-        let with_verdict = |name: String| {
-            let verdict = expected(&name).or(self.scenario.is_none().then_some(Expected::Held))?;
-            Some((name, verdict))
-        };
-        selected.claims = Some(names.filter_map(with_verdict).collect());
+        let mut expectations = Vec::new();
+        for claim in evc_sim::claims(reference, &named)? {
+            let name = reference.name(claim);
+            let verdict = expected(&name).or(self.scenario.is_none().then_some(Expected::Held));
+            let reason = match verdict {
+                Some(verdict) if self.only.is_empty() || asked.contains(&name) => {
+                    expectations.push(Expectation { claim, name, verdict });
+                    continue;
+                }
+                Some(_) => Self::OTHERS_SELECTED,
+                None => "a scenario checks only the claims in its `expect`",
+            };
+            selected.left_out.add(Omission::named(OmissionKind::Claim, [name], reason).accepted());
+        }
+        selected.claims = Some(expectations);
         selected.is_test = is_suite;
         selected.settings.question = Question::Claims(named);
         Ok(selected)
@@ -95,25 +122,35 @@ impl Selection {
 }
 
 impl Selected {
-    /// The names of the claims of each search; `None` for all claims. A violation ends a search, so
-    /// each claim that has to be violated gets a search of its own.
-    pub(super) fn searches(&self) -> Vec<Option<Vec<String>>> {
-        let Some(claims) = &self.claims else { return vec![None] };
-        let (violated, others): (Vec<_>, Vec<_>) =
-            claims.iter().partition(|(_, verdict)| *verdict == Expected::Violated);
-        let mut searches: Vec<_> =
-            violated.iter().map(|(name, _)| Some(vec![name.clone()])).collect();
+    /// The claims of each search; `None` for all claims. A violation ends a search, so each claim
+    /// that has to be violated gets a search of its own.
+    pub(super) fn searches(&self) -> Vec<Option<Vec<Claim>>> {
+        let Some(expectations) = &self.claims else { return vec![None] };
+        let mut searches = Vec::new();
+        let mut others = Vec::new();
+        for Expectation { claim, verdict, .. } in expectations {
+            if *verdict == Expected::Violated {
+                searches.push(Some(vec![*claim]));
+            } else {
+                others.push(*claim);
+            }
+        }
         if searches.is_empty() || !others.is_empty() {
-            searches.push(Some(others.iter().map(|(name, _)| name.clone()).collect()));
+            searches.push(Some(others));
         }
         searches
+    }
+
+    /// Returns the verdicts that the configuration states, if the verification is a test.
+    pub(super) fn expectations(&self) -> Option<&[Expectation]> {
+        if self.is_test { self.claims.as_deref() } else { None }
     }
 }
 
 /// Checks that each name in the tables of a suite is that of a claim or a proposition.
 fn check_names(suite: &Suite, reference: &Reference, deployment: &Deployment) -> Result {
     let tables = suite.expectations.iter().chain(suite.scenarios.iter().map(|it| &it.expectations));
-    let error = |Expectation { claim, .. }: &Expectation| {
+    let error = |evc_config::Expectation { claim, .. }: &evc_config::Expectation| {
         let error: NoClaim = reference.claim(&claim.text).err()?;
         let found = Diagnostic::error(codes::CONFIG_SYNTAX, claim.span, error.to_string());
         Some(found.here("not a claim").help(claim_help(&error)))

@@ -43,8 +43,13 @@ pub struct Difference {
 
 /// The result of a run.
 pub enum Outcome {
-    /// The program has followed the specification; holds the number of its answers.
-    Followed(usize),
+    /// The program has followed the specification.
+    Followed {
+        /// The number of its answers.
+        answers: usize,
+        /// Whether the limit of steps has ended the run while another step was possible.
+        is_cut: bool,
+    },
     /// The program has deviated from the specification.
     Differed(Difference),
 }
@@ -115,7 +120,7 @@ impl<'a> Driver<'a> {
                     .map(|(_, step)| step);
                 match self.play(usize::MAX, &mut |run| rest.find_map(|step| adapted(run, step)))? {
                     Outcome::Differed(shorter) => difference = shorter,
-                    Outcome::Followed(_) => start += length,
+                    Outcome::Followed { .. } => start += length,
                 }
             }
             if length > 1 || difference.steps.len() == before {
@@ -151,11 +156,13 @@ impl<'a> Driver<'a> {
                 let Session { transcript, steps, .. } = session;
                 return Ok(Outcome::Differed(Difference { transcript, refusal, steps }));
             }
-            let Some(step) =
-                (session.steps.len() < steps_max).then(|| next(&session.search.run)).flatten()
-            else {
-                return Ok(Outcome::Followed(session.transcript.len()));
+            let answers = session.transcript.len();
+            let Some(step) = next(&session.search.run) else {
+                return Ok(Outcome::Followed { answers, is_cut: false });
             };
+            if session.steps.len() == steps_max {
+                return Ok(Outcome::Followed { answers, is_cut: true });
+            }
             session.steps.push(step.clone());
             self.take(&mut session, step)?;
         }

@@ -52,6 +52,8 @@ pub struct Reader<'m> {
     /// For each file, the error of its latest line if the program may have been killed within it.
     /// The error counts as soon as another line follows.
     torn: BTreeMap<usize, Unread>,
+    /// The files whose last line was ignored for that reason.
+    truncated: Vec<usize>,
     /// The first guess of each kind.
     readings: Vec<(Origin, Reading)>,
     /// For each path of the mapping, the first pair whose value has it: its line and its key.
@@ -106,6 +108,7 @@ impl<'m> Reader<'m> {
             unlisted: BTreeSet::new(),
             unknown: Vec::new(),
             torn: BTreeMap::new(),
+            truncated: Vec::new(),
             readings: Vec::new(),
             nested: BTreeMap::new(),
             namesakes: BTreeMap::new(),
@@ -207,7 +210,16 @@ impl<'m> Reader<'m> {
     pub fn end(&mut self, file: usize, stem: &str) -> Result<FileEnd, Unread> {
         let records = self.assemblers.entry(file).or_default().end(&self.mapping.format);
         let lines = self.records(file, stem, records)?;
-        Ok(FileEnd { lines, ignored: self.torn.remove(&file) })
+        let ignored = self.torn.remove(&file);
+        if ignored.is_some() {
+            self.truncated.push(file);
+        }
+        Ok(FileEnd { lines, ignored })
+    }
+
+    /// Returns the indexes of the files whose last line was [ignored](FileEnd::ignored).
+    pub fn truncated_files(&self) -> &[usize] {
+        &self.truncated
     }
 
     /// Ends a file of which no line waits for later ones. [`Self::end`] ends any file.

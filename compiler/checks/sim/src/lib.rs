@@ -38,5 +38,5 @@ pub use replay::{Opener, Recorded};
 pub use seeds::Resources;
 pub use settings::Settings;
 pub use simulation::{Run, Simulation, Start};
-pub use survey::{Counterexample, Survey, survey};
+pub use survey::{Counterexample, Survey, Unevaluated, survey};
 pub use verdicts::{Claims, Verdicts, assuming, claims};

@@ -57,12 +57,21 @@ pub struct Run {
     pub journal: Option<Journal>,
     /// Notes for the user, one per line.
     pub notes: String,
+    /// Whether the default limit of steps has ended the run.
+    pub is_at_default_limit: bool,
 }
 
 impl Run {
     /// A run that another program has made, on an unknown network.
     pub fn recorded(trace: Trace, journal: Option<Journal>) -> Self {
-        Self { trace, spool: None, network: Network::PERFECT, journal, notes: String::new() }
+        Self {
+            trace,
+            spool: None,
+            network: Network::PERFECT,
+            journal,
+            notes: String::new(),
+            is_at_default_limit: false,
+        }
     }
 
     /// Writes the trace as JSON Lines.
@@ -170,7 +179,8 @@ impl Simulation<'_> {
         let trace = trace.with_liars(self.deployment.liars.clone());
         let text = trace.to_json_lines();
         let journal = self.retell(world, &Written::read(&text).map_err(invalid)?)?;
-        Ok(Run { trace, spool: None, network, journal, notes: crash::in_vain(ended) })
+        let notes = crash::in_vain(ended);
+        Ok(Run { trace, spool: None, network, journal, notes, is_at_default_limit: false })
     }
 
     /// Replays a recorded run.
@@ -196,6 +206,7 @@ impl Simulation<'_> {
             network: Network::PERFECT,
             journal: recorder.map(|recorder| recorder.journal),
             notes: String::new(),
+            is_at_default_limit: false,
         })
     }
 
@@ -250,11 +261,13 @@ impl Simulation<'_> {
         let trace = trace.with_liars(liars).with_posted(posted).with_cut(is_cut);
         let mut notes = crash::in_vain(&world);
         let steps = world.steps();
-        if steps == Settings::STEPS && self.settings.steps == Settings::STEPS {
+        let is_at_default_limit =
+            steps == Settings::STEPS && self.settings.steps == Settings::STEPS;
+        if is_at_default_limit {
             notes.push_str(&format!("stopped after {steps} steps: `--steps` allows more\n"));
         }
         let journal = recorder.map(|recorder| recorder.journal);
-        Ok(Run { trace, spool, network, journal, notes })
+        Ok(Run { trace, spool, network, journal, notes, is_at_default_limit })
     }
 
     /// Whether a run is not complete: a message is in flight, or a fair action can happen.

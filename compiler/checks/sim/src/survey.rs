@@ -1,5 +1,6 @@
 //! Simulates many runs with different seeds, counts the verdicts, and selects a run to show.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Mutex;
 
@@ -40,6 +41,14 @@ struct Count {
     not_evaluated: u64,
 }
 
+/// A claim that some runs have not evaluated.
+pub struct Unevaluated<'a> {
+    /// The name of the claim.
+    pub name: &'a str,
+    /// The reason in one of these runs, unless all of them have only ended too early.
+    pub refusal: Option<&'a str>,
+}
+
 /// The results of all runs so far.
 #[derive(Default, Deserialize, Serialize)]
 pub struct Survey {
@@ -49,22 +58,34 @@ pub struct Survey {
     faulty: u64,
     /// The number of runs that a limit of steps or time has ended.
     cut: u64,
+    /// The number of runs that the default limit of steps has ended.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub at_default_limit: u64,
+    /// Whether the specification has claims that the user has chosen not to judge.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub skips_claims: bool,
     names: Vec<String>,
     /// For each claim, the words that name its assumptions. Parts of older versions lack them.
     #[serde(default)]
     assumptions: Vec<String>,
     counts: Vec<Count>,
-    /// A verdict that refuses its claim. The line of a part has only its count.
+    /// The reason for each refused claim, by the index of the claim. The line of a part has only
+    /// the counts.
     #[serde(skip)]
-    refusal: Option<String>,
+    refusals: BTreeMap<usize, String>,
     /// The shortest run with a violation.
     pub worst: Option<Counterexample>,
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 impl Survey {
     fn add(&mut self, seed: u64, run: &Run, verdicts: &[Verdict]) {
         let summary = run.trace.summary();
         self.cut += u64::from(run.trace.is_cut());
+        self.at_default_limit += u64::from(run.is_at_default_limit);
         self.runs += 1;
         self.events += summary.events;
         self.faulty += u64::from(summary.faults > 0);
@@ -78,8 +99,12 @@ impl Survey {
             };
             *count += 1;
         }
-        if let Some(refusal) = verdicts.iter().find(|verdict| verdict.is_refusal()) {
-            self.refusal = Some(refusal.to_string());
+        for (index, verdict) in verdicts.iter().enumerate() {
+            if let Verdict::NotEvaluated(obstacle) = verdict
+                && verdict.is_refusal()
+            {
+                self.add_refusal(index, obstacle.to_string());
+            }
         }
         let events = summary.events;
         let is_shorter =
@@ -89,10 +114,33 @@ impl Survey {
         }
     }
 
+    /// Keeps the least reason for each claim, so that the order of the runs does not matter.
+    fn add_refusal(&mut self, index: usize, reason: String) {
+        if self.refusals.get(&index).is_none_or(|known| reason < *known) {
+            self.refusals.insert(index, reason);
+        }
+    }
+
     /// Adds the results of other runs of the same simulation.
     pub fn join(&mut self, other: Self) {
-        let Self { runs, events, faulty, cut, names, assumptions, counts, refusal, worst } = other;
-        self.refusal = self.refusal.take().or(refusal);
+        let Self {
+            runs,
+            events,
+            faulty,
+            cut,
+            at_default_limit,
+            skips_claims,
+            names,
+            assumptions,
+            counts,
+            refusals,
+            worst,
+        } = other;
+        for (index, reason) in refusals {
+            self.add_refusal(index, reason);
+        }
+        self.at_default_limit += at_default_limit;
+        self.skips_claims |= skips_claims;
         self.runs += runs;
         self.events += events;
         self.faulty += faulty;
@@ -112,14 +160,33 @@ impl Survey {
         self.worst = Counterexample::shorter(self.worst.take(), worst);
     }
 
+    /// Whether the runs have judged any claim.
+    pub fn has_claims(&self) -> bool {
+        !self.names.is_empty()
+    }
+
     /// Whether each claim has a verdict in each run.
     pub fn is_evaluated(&self) -> bool {
         self.counts.iter().all(|count| count.not_evaluated == 0)
     }
 
-    /// Whether evc refuses a claim, so that no run can decide it.
+    /// Whether some run has not evaluated a claim, for another reason than that it may go on.
     pub fn has_refusal(&self) -> bool {
-        self.refusal.is_some()
+        !self.refusals.is_empty()
+    }
+
+    /// Lists the claims that some runs have not evaluated.
+    pub fn unevaluated(&self) -> Vec<Unevaluated<'_>> {
+        let mut found = Vec::new();
+        for (index, (title, count)) in self.names.iter().zip(&self.counts).enumerate() {
+            if count.not_evaluated > 0 {
+                // The title has the keyword of the claim before its name.
+                let name = title.split_once(' ').map_or(title.as_str(), |(_, name)| name);
+                let refusal = self.refusals.get(&index).map(String::as_str);
+                found.push(Unevaluated { name, refusal });
+            }
+        }
+        found
     }
 
     /// Notes on the claims that were vacuous in every run, one per line.
@@ -157,7 +224,6 @@ impl Survey {
             let assuming = assuming.map_or("", String::as_str);
             text.push_str(&format!("{name}: {}{assuming}\n", said.join(", ")));
         }
-        text.extend(self.refusal.iter().map(|refusal| format!("{refusal}\n")));
         if let Some(Counterexample { events, seed, .. }) = &self.worst {
             text.push_str(&format!(
                 "the shortest run with a violation has {events} events: --seed {seed}\n"

@@ -31,10 +31,7 @@ impl Claims {
     /// The claims of a deployment and the named propositions, or `only` the latter; `None` if there
     /// are none.
     pub fn of(deployment: &Deployment, named: &[String], only: bool) -> Outcome<Option<Self>> {
-        let hir = &deployment.analysis.hir;
-        let has_none =
-            hir.properties.is_empty() && hir.guarantees.is_empty() && hir.refinements.is_empty();
-        if named.is_empty() && (only || has_none) {
+        if named.is_empty() && (only || !Self::exist_in(deployment)) {
             return Ok(None);
         }
         let reference = deployment.reference()?;
@@ -44,6 +41,12 @@ impl Claims {
         }
         let nodes = deployment.config.internal().collect();
         Ok(Some(Self { reference, claims, nodes }))
+    }
+
+    /// Whether the specification of a deployment claims anything.
+    pub fn exist_in(deployment: &Deployment) -> bool {
+        let hir = &deployment.analysis.hir;
+        !(hir.properties.is_empty() && hir.guarantees.is_empty() && hir.refinements.is_empty())
     }
 
     /// Checks the claims on a run.

@@ -41,7 +41,7 @@ pub struct Arguments {
         value_parser = clap::value_parser!(u64).range(1..))]
     runs: u64,
     /// End each run after N steps
-    #[arg(long, value_name = "N", default_value_t = 200)]
+    #[arg(long, value_name = "N", default_value_t = drive::STEPS)]
     steps: usize,
     /// The probability that a message between nodes is lost, from 0 to 1
     #[arg(long, value_name = "P", default_value = "0.1")]
@@ -62,6 +62,9 @@ pub struct Arguments {
     /// How many seconds the program may take for an answer
     #[arg(long, value_name = "SECONDS", default_value_t = 30)]
     timeout: u64,
+    /// Print the report as one line of JSON
+    #[arg(long)]
+    json: bool,
     #[command(flatten)]
     files: RunFiles,
     /// The program with its arguments
@@ -96,10 +99,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     arguments.files.check(&deployment.analysis, [&configuration], host)?;
     let mut program = Program::start(&arguments.command, Duration::from_secs(arguments.timeout))?;
     let ask = |question: &str| program.ask(question);
-    let report = drive::drive(&deployment, &arguments.settings(), host, ask)?;
-    if let Report::Differed(difference) = &report {
+    let tested = drive::test_program(&deployment, &arguments.settings(), host, ask)?;
+    if let Report::Differed(difference) = &tested.report {
         arguments.files.write(&difference.run, host)?;
     }
-    print(&report.text(&terminal::style()))?;
-    answered(report.answer())
+    print(&if arguments.json { tested.json() } else { tested.text(&terminal::style()) })?;
+    answered(tested.answer())
 }

@@ -17,13 +17,21 @@ pub struct Arguments {
     /// Write the trace of the shortest counterexample to a file, for `evc sim --replay`
     #[arg(long, value_name = "OUT")]
     trace: Option<PathBuf>,
+    /// Print the report as one line of JSON
+    #[arg(long)]
+    json: bool,
 }
 
 /// Prints the sum of the results, and writes the shortest counterexample.
 pub fn run(arguments: &Arguments) -> Outcome {
     Inputs::default().and(&arguments.files).protect(&arguments.trace)?;
-    let joined = parts::join(&Disk, &arguments.files)?;
-    print(&joined.text)?;
+    let sum = parts::sum(&Disk, &arguments.files)?;
+    let joined = &sum.joined;
+    if arguments.json {
+        print(&sum.json())?;
+    } else {
+        print(&joined.text)?;
+    }
     if let (Some(worst), Some(path)) = (&joined.worst, &arguments.trace) {
         write(path, &worst.trace)?;
     }

@@ -60,6 +60,7 @@ evc_tests::test_each! {
     coverage,
     current_states,
     cut_connections,
+    damaged_configurations,
     #[ignore = "slow"]
     data_equality,
     deadlines,
@@ -109,8 +110,10 @@ evc_tests::test_each! {
     observed_faults,
     #[ignore = "slow"]
     old_copies,
+    one_name,
     #[ignore = "slow"]
     ordered_links,
+    own_limits,
     #[ignore = "slow"]
     patterns,
     progress_after_restart,
@@ -143,12 +146,15 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     shortest_runs,
     silent_processes,
+    skipped_files,
     strong_fairness,
     suites,
     symmetry_delays,
     timed_delays,
     unfair_actions,
     unfinished_runs,
+    #[ignore = "slow"]
+    unjudged_claims,
     unreached,
     #[ignore = "slow"]
     upgrades,

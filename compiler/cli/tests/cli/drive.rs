@@ -57,6 +57,33 @@ fn a_difference_is_shown_in_a_short_run() {
     .assert_eq(&ended.out);
 }
 
+#[test]
+fn the_default_limits_are_named() {
+    let client = "[[clients]]\nto = 'a'\nheader = 'add'\nvalues = ['3']\n";
+    let sketch = Sketch::new("drive-limits", RELAY, client);
+    let drive = |options: &str| {
+        let mut command = sketch.command(&format!("drive --node a --runs 2 {options}--"));
+        let ended = end_of(command.args(["sh", "-c", &passing(3)]), b"");
+        assert_eq!(ended.status, Some(0), "{}", ended.err);
+        ended.out
+    };
+    expect![[r#"
+        left out: the rest of 2 runs, because `--steps` is 200 by default
+        left out: the runs with more than 10 requests of a client, because `[[clients]]` has no `times`
+        s: the program follows it as a in 2 runs, with 359 answers
+        {"command":"drive","answer":"yes","status":0,"verdict":"followed","summary":"s: the program follows it as a in 2 runs, with 359 answers","seed":null,"reason":null,"left_out":[{"kind":"run","names":[],"description":"the rest of 2 runs","reason":"`--steps` is 200 by default","status":0},{"kind":"run","names":[],"description":"the runs with more than 10 requests of a client","reason":"`[[clients]]` has no `times`","status":0}]}
+    "#]].assert_eq(&(drive("") + &drive("--json ")));
+}
+
+#[test]
+fn a_difference_is_reported_as_json() {
+    let ended = drive("json", "--node a --seed 7 --json", &passing(4));
+    assert_eq!(ended.status, Some(1), "{}", ended.err);
+    expect![[r#"
+        {"command":"drive","answer":"no","status":1,"verdict":"refused","summary":"answer 2: no run of `s` explains it","seed":7,"reason":"  the program:        a sends pass 4 to b\n  the specification:  a sends pass 3 to b\n  the latest event of a (answer 2): it receives add 3\n  a is in its initial state"}
+    "#]].assert_eq(&ended.out);
+}
+
 /// `b` sends nothing, and divides by what it gets.
 #[test]
 fn only_a_fault_at_the_driven_node_is_a_difference() {

@@ -103,6 +103,7 @@ fn what_is_no_history_is_refused() {
           help: a line is like `0 :invoke :read nil`, or `{:process 0, :type :invoke, :f :read}`
         [Some(1)]
         -: vacuous: 0 calls succeeded, 1 failed, 0 unknown; first value nil
+        left out: all calls, because none has succeeded
         [Some(3)]
         error: -:1: process 0 completes a call that it has not invoked
         [Some(1)]

@@ -95,6 +95,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
         faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
         search: a short search with `p.toml` finds no violation of a proved claim; cut off there: `election_safety`
+        left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin`, `asked` and `leaders_lead`, because `--check` selects something else
         proved, for any number of processes
     "#]]
     .assert_eq(&files.text("prove p.evml --check election_safety", 0));
@@ -111,6 +112,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
         faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
         search: a short search with `p.toml` finds no violation of a proved claim; cut off there: `asked`, `leaders_lead`
+        left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin` and `election_safety`, because `--check` selects something else
         proved, for any number of processes
     "#]]
     .assert_eq(&files.text("prove p.evml --check leaders_lead --check asked", 0));

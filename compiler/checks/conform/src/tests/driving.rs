@@ -93,7 +93,7 @@ fn difference(behaviour: Behaviour) -> Option<Vec<String>> {
     };
     let mut driver = Driver { model: &model, node: p, parameters: &[], tick_ms: 50, ask };
     (0..20).find_map(|seed| match driver.run(&environment, seed, 40).expect("it answers") {
-        Outcome::Followed(_) => None,
+        Outcome::Followed { .. } => None,
         Outcome::Differed(difference) => {
             let difference = driver.shrink(difference).expect("it answers");
             difference.refusal.explanation().trace(&model, None, crate::Places::Needed);

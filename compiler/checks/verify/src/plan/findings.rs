@@ -482,6 +482,12 @@ impl Findings {
         }
     }
 
+    /// Returns the limit of each search that was cut. The [conclusion](Self::conclusion) has only
+    /// the first one.
+    pub fn limits(&self) -> impl Iterator<Item = Limit> {
+        self.limit.with_later()
+    }
+
     /// The overall result: no stronger than the verdict on the weakest claim.
     pub fn conclusion(&self) -> Conclusion {
         let weakest = self.claims.iter().map(|judgement| &judgement.status).max();

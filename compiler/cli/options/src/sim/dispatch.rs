@@ -95,7 +95,7 @@ impl<F: Frontend> Command<'_, F> {
             program.clear_progress();
         }
         let report = report?;
-        frontend.print(&report.survey.text())?;
+        frontend.print(&(report.survey.text() + &report.left_out().text(&frontend.style())))?;
         report.survey.notes().lines().for_each(|note| frontend.note(note));
         if let (Some(part), Some(program)) = (arguments.part, frontend.program()) {
             let network = report.network.as_deref();

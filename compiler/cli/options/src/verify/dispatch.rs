@@ -1,12 +1,15 @@
 //! Makes the searches that the options of `evc verify` ask for, and prints the results.
 
 use std::fmt::Display;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use evc_api::discovery::{self, Pair};
 use evc_api::parts::{MixedTally, Origin};
 use evc_api::verify::{self, Case, Selection, Settings, Tally};
-use evc_api::{Answer, Chart, ChartFormat, Deployment, Files, Host, Result, Trace};
+use evc_api::{
+    Answer, Chart, ChartFormat, Deployment, Files, Host, LeftOut, Omission, OmissionKind, Result,
+    Trace,
+};
 
 use super::Arguments;
 use super::requests::{Request, requests};
@@ -30,18 +33,23 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     ];
     refuse_without_program(frontend, &options)?;
     arguments.check_order()?;
-    let mut command = Command { arguments, frontend, writes_runs: true };
     let pairs =
         discovery::to_verify(&frontend.files(), &arguments.path, arguments.config.as_deref())?;
     let requests = requests(&pairs, arguments, frontend)?;
+    let files = skipped_files(&pairs, &requests, arguments, frontend)?;
+    let mut command = Command {
+        arguments,
+        frontend,
+        writes_runs: true,
+        above_verdict: LeftOut::default(),
+        above_summary: LeftOut::default(),
+    };
     let configurations = requests.iter().map(|request| &request.pair.configuration);
-    let has_scenarios = arguments.selection().has_expectations
-        && arguments.config.is_none()
-        && frontend.files().is_folder(&arguments.path);
+    let runs_scenarios = arguments.config.is_none() && frontend.files().is_folder(&arguments.path);
     let mut results = Results::default();
     for (at, Request { pair, overrides, settings, selection }) in requests.iter().enumerate() {
         let Pair { specification, configuration } = pair;
-        let name = configuration.file_name().unwrap_or(configuration.as_os_str()).display();
+        let name = file_name(configuration);
         command.announce(&name, &results)?;
         let specification = overrides.apply(load(specification, frontend)?)?;
         if let Some(program) = frontend.program() {
@@ -57,21 +65,74 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         let unsearched = configurations.clone().skip(at + 1);
         let unsearched: Vec<String> = unsearched.map(|path| path.display().to_string()).collect();
         command.writes_runs = results.worst() != Answer::No;
-        let answer = command.verify(deployment, settings, selection, &unsearched, &results)?;
-        results.add(name.to_string(), answer);
-        command.writes_runs = false;
-        let scenarios = selection.scenarios(deployment, settings);
-        for selection in scenarios.iter().filter(|_| has_scenarios) {
-            let name = format!("{name}, scenario {}", selection.scenario().expect("it is one"));
-            command.announce(&name, &results)?;
+        let mut scenarios = Vec::new();
+        if selection.has_expectations {
+            if runs_scenarios {
+                scenarios = selection.scenarios(deployment, settings);
+            }
+            command.above_verdict = skipped_scenarios(deployment, &scenarios, runs_scenarios);
+        }
+        for (number, selection) in [selection].into_iter().chain(&scenarios).enumerate() {
+            let mut name = name.clone();
+            if let Some(scenario) = selection.scenario() {
+                name += &format!(", scenario {scenario}");
+                command.announce(&name, &results)?;
+            }
+            let is_last = unsearched.is_empty() && number == scenarios.len();
+            if is_last && results.expects_summary() {
+                command.above_summary.add_all(&files);
+            } else if is_last {
+                command.above_verdict.add_all(&files);
+            }
             let answer = command.verify(deployment, settings, selection, &unsearched, &results)?;
             results.add(name, answer);
+            command.writes_runs = false;
+            command.above_verdict = LeftOut::default();
         }
     }
     if !arguments.json {
-        frontend.print(&results.summary(&frontend.style()))?;
+        frontend.print(&results.summary(&command.above_summary, &frontend.style()))?;
     }
     Ok(results.worst())
+}
+
+/// Lists the files that the command does not use, unless the user has named the configuration.
+fn skipped_files(
+    pairs: &[Pair],
+    requests: &[Request<'_>],
+    arguments: &Arguments,
+    frontend: &impl Frontend,
+) -> Result<LeftOut> {
+    if arguments.config.is_some() {
+        return Ok(LeftOut::default());
+    }
+    let mut left_out = verify::skipped_files(&frontend.files(), &arguments.path, pairs)?;
+    for Pair { configuration, .. } in pairs {
+        if requests.iter().all(|request| request.pair.configuration != *configuration) {
+            let name = file_name(configuration);
+            let reason = Selection::OTHERS_SELECTED;
+            left_out.add(Omission::named(OmissionKind::Configuration, [name], reason).accepted());
+        }
+    }
+    Ok(left_out)
+}
+
+/// Lists the scenarios of a configuration that are not among those that will run.
+fn skipped_scenarios(deployment: &Deployment, running: &[Selection], is_folder: bool) -> LeftOut {
+    let reason = if is_folder {
+        Selection::OTHERS_SELECTED
+    } else {
+        "scenarios run only for a folder, without `--config`"
+    };
+    let all = deployment.configuration.suite.scenarios.iter().map(|scenario| &*scenario.name);
+    let skipped = all.filter(|name| running.iter().all(|it| it.scenario() != Some(name)));
+    let mut left_out = LeftOut::default();
+    left_out.add(Omission::named(OmissionKind::Scenario, skipped, reason).accepted());
+    left_out
+}
+
+fn file_name(path: &Path) -> String {
+    path.file_name().unwrap_or(path.as_os_str()).display().to_string()
 }
 
 /// A command whose options have been checked.
@@ -81,6 +142,11 @@ struct Command<'a, F> {
     /// Whether a run goes into the files that the options name. The run of a scenario does not,
     /// because it replays only with other parameters. No run replaces that of an earlier failure.
     writes_runs: bool,
+    /// What the command has left out, and names above the last line of the next report.
+    above_verdict: LeftOut,
+    /// What the command has left out, and names above its summary. JSON has no summary, so there
+    /// the last report has these items, too.
+    above_summary: LeftOut,
 }
 
 impl<F: Frontend> Command<'_, F> {
@@ -129,12 +195,16 @@ impl<F: Frontend> Command<'_, F> {
     ) -> Result<Answer> {
         let Self { arguments, frontend, .. } = *self;
         let show = |case: &Case| self.show(case);
-        let report = verify::verify_selected(deployment, settings, selection, host, show)?;
+        let mut report = verify::verify_selected(deployment, settings, selection, host, show)?;
+        report.leave_out(&self.above_verdict);
+        let ending = report.ending(&frontend.style());
+        report.leave_out(&self.above_summary);
         frontend.print_report(
             arguments.json,
-            |style| report.conclusion(style),
+            |_| ending,
             |out| out.write_all(report.json().as_bytes()),
         )?;
+        self.explore(report.last())?;
         if let (Some(part), Some(program)) = (arguments.part, frontend.program()) {
             let origin = Origin { deployment, arguments: program.arguments(), network: None };
             frontend.print(&if report.last().scope.bounds.mixing.is_alone() {
@@ -146,9 +216,10 @@ impl<F: Frontend> Command<'_, F> {
         Ok(report.answer())
     }
 
-    /// Writes the files of a search that has ended, and prints its results.
+    /// Writes the files of a search that has ended, and prints its results. Those of the last
+    /// search wait for the ending of the report.
     fn show(&self, case: &Case) -> Result {
-        let Self { arguments, frontend, writes_runs } = *self;
+        let Self { arguments, frontend, writes_runs, .. } = *self;
         if writes_runs {
             self.write_run(case.trace(), || case.chart())?;
         }
@@ -163,9 +234,16 @@ impl<F: Frontend> Command<'_, F> {
             if let Some(symmetry) = case.symmetry().filter(|_| arguments.progress) {
                 frontend.print(&format!("{symmetry}\n"))?;
             }
-            frontend.print(&case.text(&frontend.style()))?;
+            if !case.is_last() {
+                frontend.print(&case.text(&frontend.style()))?;
+            }
         }
-        if let (Some(port), Some(program)) = (arguments.explore, frontend.program()) {
+        if case.is_last() { Ok(()) } else { self.explore(case) }
+    }
+
+    /// Serves the page for exploring the states of a search, if the user has asked for that.
+    fn explore(&self, case: &Case) -> Result {
+        if let (Some(port), Some(program)) = (self.arguments.explore, self.frontend.program()) {
             program.explore(case, port)?;
         }
         Ok(())
@@ -173,7 +251,8 @@ impl<F: Frontend> Command<'_, F> {
 
     /// Compares generated Rust with the interpreter, and prints the result.
     fn agree(&self, deployment: &Deployment, host: &dyn Host) -> Result<Answer> {
-        let report = verify::agree(deployment, &self.arguments.settings().search, host)?;
+        let mut report = verify::agree(deployment, &self.arguments.settings().search, host)?;
+        report.leave_out(&self.above_verdict);
         self.write_run(report.trace(), || report.chart())?;
         self.frontend.print_report(
             self.arguments.json,

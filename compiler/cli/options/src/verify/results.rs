@@ -1,6 +1,6 @@
 //! The results of all verifications of one command.
 
-use evc_api::{Answer, Palette, Style};
+use evc_api::{Answer, LeftOut, Palette, Style};
 
 /// The answers so far.
 #[derive(Default)]
@@ -25,9 +25,17 @@ impl Results {
         self.answers.iter().map(|(_, answer)| *answer).fold(Answer::Yes, Answer::max)
     }
 
+    /// Whether a [summary](Self::summary) is certain to follow the next verification.
+    pub fn expects_summary(&self) -> bool {
+        self.is_suite && !self.is_empty()
+    }
+
     /// The last line after several verifications, which names those that have not passed. Without
     /// expectations, a vacuous claim passes, so there is no line that says `passed`.
-    pub fn summary(&self, Style { palette, .. }: &Style) -> String {
+    /// The lines of `left_out` stand above that line.
+    pub fn summary(&self, left_out: &LeftOut, style: &Style) -> String {
+        let palette = &style.palette;
+        let left_out = left_out.text(style);
         let count = self.answers.len();
         if count == 1 || !self.is_suite && self.worst() == Answer::Yes {
             return String::new();
@@ -35,7 +43,7 @@ impl Results {
         let (lead, colour) = match self.worst() {
             Answer::Yes => {
                 let line = format!("passed: all {count} verifications\n");
-                return format!("\n{}", Palette::led(palette.good, &line));
+                return format!("\n{left_out}{}", Palette::led(palette.good, &line));
             }
             Answer::Unknown => ("incomplete", palette.unsure),
             Answer::No => ("failed", palette.bad),
@@ -44,6 +52,6 @@ impl Results {
         let names: Vec<&str> = others.map(|(name, _)| name.as_str()).collect();
         let line =
             format!("{lead}: {} of {count} verifications: {}\n", names.len(), names.join("; "));
-        format!("\n{}", Palette::led(colour, &line))
+        format!("\n{left_out}{}", Palette::led(colour, &line))
     }
 }

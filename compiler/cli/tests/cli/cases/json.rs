@@ -41,10 +41,30 @@ pub fn check(lines: &str, text: &str, status: u8) {
             report.get("status").and_then(Json::as_u64)
         );
     }
+    check_left_out(&reports, text);
     let has = |answer| reports.iter().any(|report| word(report, "answer") == answer);
     if let Some((_, worst)) = statuses.iter().find(|(answer, _)| has(*answer)) {
         assert_eq!(*worst, status, "{lines}");
     }
+}
+
+/// Checks that both forms have the same list of what was left out, and that the list decides each
+/// answer but `no`.
+fn check_left_out(reports: &[Json], text: &str) {
+    let mut of_json = Vec::new();
+    for report in reports {
+        let omissions = list(report, "left_out");
+        for omission in omissions {
+            let description = word(omission, "description");
+            of_json.push(format!("left out: {description}, because {}", word(omission, "reason")));
+        }
+        let is_open = omissions.iter().any(|omission| omission.get("status") != Some(&0.into()));
+        if word(report, "answer") != "no" {
+            assert_eq!(word(report, "answer") == "unknown", is_open, "{report}");
+        }
+    }
+    let of_text: Vec<&str> = text.lines().filter(|line| line.starts_with("left out: ")).collect();
+    assert_eq!(of_text, of_json);
 }
 
 /// The reports of `evc verify` without the reasons of their verdicts. Random runs may find a reason

@@ -220,6 +220,7 @@ fn what_cannot_be_read_is_named() {
         == cut at the end: Some(0)
         counter: 1 line explained by 3 events of 2 nodes
         1 message never arrived; no event inferred
+        left out: the last line of `a.log`, because it seems to be cut off
         note: a.log:2: this line ends within its JSON object; it is the last one, and is ignored
         == damaged: Some(1)
         error: `a.log` is compressed with gzip, and damaged: incomplete deflate stream
@@ -239,6 +240,7 @@ fn what_cannot_be_read_is_named() {
           a.log:1 was skipped, and 1 more like it: it has no member that evc reads
           a.log:3 was skipped, and 1 more like it: the mapping has no `gc`
         1 message never arrived; no event inferred
+        left out: 4 lines, because evc has found no event or state there
     "#]].assert_eq(&said.concat());
 }
 

@@ -59,6 +59,8 @@ fn files_may_be_named_like_their_nodes_and_saved_anyhow() {
           b.log:1 was skipped: it has no member that evc reads
         0 messages never arrived; no event inferred
         invariant small: held at each node by itself
+        left out: 1 line, because evc has found no event or state there
+        left out: the last line of `b.log`, because it seems to be cut off
     "#]]
     .assert_eq(&(ended.err + &ended.out));
 }
@@ -163,6 +165,8 @@ fn half_a_last_line_of_a_pipe_is_ignored() {
     expect![[r#"
         note: -:2: this line ends within its JSON object; it is the last one, and is ignored
         s: 1 line explained
+        left out: the last line of `-`, because it seems to be cut off
+        left out: the claims of the specification, because `--follow` is given
     "#]]
     .assert_eq(&(ended.err + &ended.out));
 }
@@ -171,11 +175,13 @@ fn half_a_last_line_of_a_pipe_is_ignored() {
 #[test]
 fn a_pipe_is_followed_to_its_end() {
     let log = lines("a receives add 0; b receives pass; b sends sum 0").repeat(4_000);
+    let told = "s: 12000 lines explained\n\
+                left out: the claims of the specification, because `--follow` is given\n";
     let ended = end_of(
         &mut relay("pipe", "a receives add 3").command("conform - --follow"),
         log.as_bytes(),
     );
-    assert_eq!((ended.status, &*ended.out), (Some(0), "s: 12000 lines explained\n"));
+    assert_eq!((ended.status, &*ended.out), (Some(0), told));
 }
 
 #[test]

@@ -170,6 +170,7 @@ fn a_log_skips_only_lines_without_a_call() {
           No value before them helps.
         [Some(1)]
         -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil; 2 lines without a call
+        left out: 2 lines, because evc has found no call there
         [Some(0)]
         error: -:4: `1 :OK :read 2` looks like a call, but is no line of Jepsen's log
           help: write each call on a line of its own, as in `0 :ok :read 1`, or remove this text
@@ -474,6 +475,7 @@ fn maps_have_any_literal_and_may_be_json() {
         -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil
         [Some(0)]
         -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil; 1 line without a call
+        left out: 1 line, because evc has found no call there
         [Some(0)]
         -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil
         [Some(0)]

@@ -43,6 +43,8 @@ fn a_lemma_that_is_tried_alone_is_no_proof_for_programs() {
     expect![[r#"
         method: path by path, chosen by `lies` at p.proof:15:53
         lemma one_vote: proved, assuming the other lemmas
+        left out: 1 lemma, because no proof was found
+        left out: the claim `agreement`, because `--check` selects something else
         not proved: `--alone` has assumed the other lemmas
     "#]]
     .assert_eq(&files.text("prove p.proof --check one_vote --alone", 3));
@@ -63,6 +65,8 @@ fn the_first_failure_ends_a_proof_and_leaves_its_query() {
           note: the test at p.evml:111:6 holds
           help: if it is true, claim the missing fact in `p.proof`, or add a hint with `have`; `--check rounds_rise --alone` tries only this lemma
         guarantee agreement: not proved: it may need `rounds_rise`
+        left out: the claim `agreement`, because no proof was found
+        left out: 1 lemma, because no proof was found
         not proved: 1 of 1 lemma and 1 of 1 claim
     "#]]
     .assert_eq(&files.text("prove p.evml --query p.smt2", 3));

@@ -96,6 +96,8 @@ fn a_false_lemma_gets_a_run_that_the_simulator_repeats() {
                                a       b
 
         guarantee natural: not proved: it may need `ghosts`
+        left out: the claim `natural`, because no proof was found
+        left out: 1 lemma, because no proof was found
         not proved: 1 of 1 lemma and 1 of 1 claim
     "#]]
     .assert_eq(&out);
@@ -304,6 +306,8 @@ fn a_plain_proof_can_be_tried_in_parts() {
     files.edit("proof", "guarantee votes_remembered one_vote", "guarantee one_vote");
     expect![[r#"
         lemma elected_by_majority: proved, assuming the other lemmas
+        left out: 1 lemma, because no proof was found
+        left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin`, `asked`, `election_safety` and `leaders_lead`, because `--check` selects something else
         not proved: `--alone` has assumed the other lemmas
         so far: no lemma was found false in 12 runs
         so far: lemma elected_by_majority: it holds if the other lemmas do
@@ -319,6 +323,9 @@ fn a_plain_proof_can_be_tried_in_parts() {
         lemma elected_by_majority: not proved: it may need `one_vote`
         lemma elected_once: not proved: it may need `one_vote`
         guarantee election_safety: not proved: it may need `one_vote`
+        left out: the claim `election_safety`, because no proof was found
+        left out: 4 lemmas, because no proof was found
+        left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin`, `asked` and `leaders_lead`, because `--check` selects something else
         not proved: 4 of 4 lemmas and 1 of 1 claim
         so far: no runs: they need a configuration with all parameters, also those of the proof, and a lemma that they can check
         so far: lemma one_vote: the solver cannot show it on `ballot`
@@ -370,11 +377,19 @@ guarantee few signs first rigid\n",
     };
     expect![[r#"
         lemma few: proved, assuming the other lemmas
+        left out: 1 lemma, because no proof was found
+        left out: the claim `natural`, because `--check` selects something else
         not proved: `--alone` has assumed the other lemmas
         lemma rigid: not proved: no step changes it, and the solver cannot derive it from the earlier lemmas
           help: if it is true, claim smaller steps of the argument in `p.proof`
+        left out: 1 lemma, because no proof was found
+        left out: the claim `natural`, because `--check` selects something else
         lemma signs: not evaluated: p.proof:5:36: only a proof with `was-signed` can use `sign` outside a class
+        left out: 1 lemma, because no proof was found
+        left out: the claim `natural`, because `--check` selects something else
         lemma first: not proved: it may be false before any event
           note: the solver knows only the members of a computed list, and little about the size of a map; a proof with contracts knows more
+        left out: 1 lemma, because no proof was found
+        left out: the claim `natural`, because `--check` selects something else
     "#]].assert_eq(&["few", "rigid", "signs", "first"].map(verdict).concat());
 }

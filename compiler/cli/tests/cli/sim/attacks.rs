@@ -345,6 +345,7 @@ fn what_cannot_be_attacked_is_refused() {
     let ended = run(&["sim", "examples/ring-automaton/automaton.evml", "--attack", "one_leader"]);
     assert_eq!(ended.status, Some(3));
     expect![[r#"
+        left out: the claim `one_leader`, because the verdict is `not evaluated`
         attack on one_leader: not evaluated: automaton.evml:14:8: `vote` is an action, and the attacker chooses only deliveries: use `evc verify`
     "#]].assert_eq(&ended.out);
 }

@@ -69,6 +69,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
         ordering forward_if_fair: vacuous: the assumption `fair` is violated
           where e = event 2 at n, n = ~3
         let slow: held for the 5 values of type `Int` that occur in the run
+        left out: the claim `divided`, because the verdict is `not evaluated`
     "#]]
     .assert_eq(verdicts(&ended));
     let trace = sim(&folder, CLOCK, &ticks, &["--check", "slow", "--json"]);
@@ -80,7 +81,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
         {"claim":"rested","kind":"invariant","verdict":"vacuous","reason":"it applies to no event of this run"}
         {"claim":"divided","kind":"invariant","verdict":"not evaluated","reason":"spec.evml:13:37: division by zero"}
         {"claim":"forward_if_fair","kind":"ordering","verdict":"vacuous","reason":"the assumption `fair` is violated","events":[],"variables":[{"name":"e","event":2,"step":2,"loc":"n"},{"name":"n","value":-3}],"assumptions":["fair"]}
-        {"claim":"slow","kind":"let","verdict":"held","tried":[{"type":"Int","values":5}]}
+        {"claim":"slow","kind":"let","verdict":"held","tried":[{"type":"Int","values":5}],"left_out":[{"kind":"claim","names":["divided"],"description":"the claim `divided`","reason":"the verdict is `not evaluated`","status":3}]}
     "#]].assert_eq(&format!("{{\"claim\"{claims}"));
     // The output is a valid trace, and its replay has the same verdicts.
     let path = folder.join("run.jsonl");
@@ -99,6 +100,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
         invariant rested: vacuous: it applies to no event of this run
         invariant divided: not evaluated: spec.evml:13:37: division by zero
         ordering forward_if_fair: vacuous: it applies to no event of this run
+        left out: the claim `divided`, because the verdict is `not evaluated`
     "#]]
     .assert_eq(verdicts(&calm));
 }

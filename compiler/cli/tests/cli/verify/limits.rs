@@ -161,10 +161,12 @@ fn a_single_step_can_reach_a_limit() {
     };
     expect![[r#"
         configuration: config.toml
+        left out: some runs, because the search needs more than 1 MiB of memory
         incomplete: the search needs more than 1 MiB of memory. Covered 0 states, with messages delayed or lost
     "#]].assert_eq(&ended(50, &["--memory", "1"]));
     expect![[r#"
         configuration: config.toml
+        left out: some runs, because the search needs more than a second
         incomplete: the search needs more than a second. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited
     "#]].assert_eq(&ended(0, &["--time", "1", "--plain"]));
 }
@@ -179,6 +181,7 @@ fn time_that_is_over_ends_a_search() {
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `n` may stop; none restarts
         invariant small: no violation found
+        left out: some runs, because the search needs more than 0 seconds
         incomplete: the search needs more than 0 seconds. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited
     "#]].assert_eq(&ended.out);
     assert_eq!(ended.status, Some(3));

@@ -143,6 +143,24 @@ fn the_shortest_counterexample_can_be_replayed() {
 }
 
 #[test]
+fn a_file_without_results_is_named_as_text_and_as_json() {
+    let project = Project::new("silent", &REGISTER.replace("old <= new", "new <= 2"));
+    project.write("killed.out", "out of memory\n");
+    let part = project.parts("sim FILES --runs 6", &["0/2"]);
+    let text = project.told("join - killed.out", &part);
+    expect![[r#"
+        1 of 2 parts
+        3 runs, 12 events
+        ordering grows: held in 3
+        left out: the file `killed.out`, because the line of a part is missing
+        left out: the part `1`, because no line has the results
+        status 3
+        {"command":"join","answer":"unknown","status":3,"verdict":"incomplete","summary":"1 of 2 parts","parts":1,"seed":null,"left_out":[{"kind":"file","names":["killed.out"],"description":"the file `killed.out`","reason":"the line of a part is missing","status":0},{"kind":"part","names":["1"],"description":"the part `1`","reason":"no line has the results","status":3}]}
+        status 3
+    "#]].assert_eq(&(text + &project.told("join - killed.out --json", &part)));
+}
+
+#[test]
 fn without_a_violation_the_status_says_what_is_covered() {
     let project = Project::new("covered", &REGISTER.replace("old <= new", "new <= 2"));
     let mut text = String::new();
@@ -162,7 +180,7 @@ fn without_a_violation_the_status_says_what_is_covered() {
         1 of 3 parts
         2 runs, 8 events
         ordering grows: held in 2
-        missing parts: 0, 2
+        left out: the parts `0` and `2`, because no line has the results
         status 3
         2 of 2 parts
         14 states; parts may have visited the same ones
@@ -170,6 +188,7 @@ fn without_a_violation_the_status_says_what_is_covered() {
         status 0
         2 of 2 parts
         6 states; parts may have visited the same ones
+        left out: some runs, because no part has covered all states
         incomplete: no part has found a violation, or covered all states
         status 3
     "#]]
@@ -332,7 +351,7 @@ fn jobs_with_other_seeds_add_up_but_never_to_a_proof() {
         3 of 4 parts of 2 jobs
         6 runs, 24 events
         ordering grows: held in 6
-        missing parts: 0 of --seed 4
+        left out: the part `0 of --seed 4`, because no line has the results
         status 3
         error: -:6: the job with `--seed 3` repeats runs of that with `--seed 0` at -:3
           help: give the jobs seeds that are at least 4 apart
@@ -342,10 +361,12 @@ fn jobs_with_other_seeds_add_up_but_never_to_a_proof() {
         status 1
         4 of 4 parts of 2 jobs
         12 mixed runs, 48 steps
+        left out: some runs, because a part is incomplete, as its output explains
         incomplete: no mixed run has a violation
         status 3
         4 of 4 parts of 2 jobs
         20 states; parts may have visited the same ones
+        left out: some runs, because no part has covered all states
         incomplete: no part has found a violation, or covered all states
         status 3
     "#]].assert_eq(&inputs.map(|input| project.told("join -", &input)).concat());
@@ -360,10 +381,12 @@ fn the_lines_of_an_older_version_are_joined() {
     expect![[r#"
         2 of 2 parts
         6 mixed runs, 24 steps
+        left out: some runs, because a part is incomplete, as its output explains
         incomplete: no mixed run has a violation
         status 3
         4 of 4 parts of 2 jobs
         12 mixed runs, 48 steps
+        left out: some runs, because a part is incomplete, as its output explains
         incomplete: no mixed run has a violation
         status 3
         error: -:4: the job with `--seed 1` repeats runs of that with `--seed 0` at -:2

@@ -151,7 +151,7 @@ fn a_value_that_stands_for_all_others_is_only_compared() {
     let sampled = sketch("domains-sampled", "forall v w : Int. w = v => !(is_77 w)");
     assert!(sampled.run("verify").out.contains("claim: not evaluated"));
     let computed = "exists v : Int. forall w : Int. seen Numbers w => same (w + 1) v";
-    assert!(sketch("domains-next", computed).ends(0, "sim").contains("claim: not evaluated"));
+    assert!(sketch("domains-next", computed).ends(3, "sim").contains("claim: not evaluated"));
 }
 
 /// The witness occurs in no message, and a value that stands for all others would miss it.

@@ -108,6 +108,7 @@ fn the_ring_of_three_is_verified() {
         guarantee sends_nothing_else: held
         guarantee declares_itself: held
         guarantee declares_for_a_reason: held
+        left out: the configurations `full.toml` and `seven.toml`, because a section `[verify]` is missing
         verified: for any loss, duplication and delay
     "#]]
     .assert_eq(&ended.out);

@@ -143,9 +143,9 @@ pub enum Obstacle {
 }
 
 impl Verdict {
-    /// Whether the text keeps the claim from being evaluated, however the run goes on.
+    /// Whether the claim was not evaluated for another reason than that the run may go on.
     pub fn is_refusal(&self) -> bool {
-        matches!(self, Self::NotEvaluated(Obstacle::Refined(_) | Obstacle::Fault(_)))
+        matches!(self, Self::NotEvaluated(obstacle) if !matches!(obstacle, Obstacle::Unfinished(_)))
     }
 }
 

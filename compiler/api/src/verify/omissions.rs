@@ -1,0 +1,205 @@
+//! Lists what the searches for some claims have left out, and decides which of it is accepted.
+
+use evc_config::Expected;
+use evc_reference::Claim;
+use evc_search::{Faults, Limit};
+use evc_verify::{Conclusion, Judgement, Scope, Status};
+
+use super::case::Case;
+use super::covered::limit_words;
+use super::selection::Expectation;
+use super::text::verdict_name;
+use crate::answer::Answer;
+use crate::left_out::{LeftOut, Omission, OmissionKind};
+
+/// What a search has to show in order to pass.
+#[derive(Clone, Copy)]
+pub(super) enum Demand<'a> {
+    /// The claims have to hold in all runs.
+    AllRuns,
+    /// The claims have to hold in the number of random runs that the user has asked for.
+    Sample,
+    /// The claims have to get these verdicts.
+    Verdicts(&'a [Expectation]),
+}
+
+impl Demand<'_> {
+    /// Whether the configuration expects this verdict on a claim.
+    fn expects(self, claim: Claim, verdict: &str) -> bool {
+        let Self::Verdicts(expectations) = self else { return false };
+        expectations.iter().any(|it| it.claim == claim && it.verdict.words() == verdict)
+    }
+
+    /// Whether the configuration expects that the search of a case does not cover all runs.
+    fn expects_cut(self, case: &Case) -> bool {
+        let mut claims = case.findings.claims.iter();
+        claims.any(|judgement| self.expects(judgement.claim, Expected::NoViolationFound.words()))
+    }
+}
+
+impl Case {
+    /// The answer to the question of the search. A run that reaches a goal violates the claim that
+    /// none does.
+    pub fn answer(&self) -> Answer {
+        answer(std::slice::from_ref(self))
+    }
+}
+
+/// Returns the answer of the searches for the same claims, if no verdicts are expected.
+pub(super) fn answer(cases: &[Case]) -> Answer {
+    let last = cases.last().expect("there is a set of liars, which may be empty");
+    let has_goal = last.goal.is_some();
+    if last.is_decisive() {
+        return if has_goal { Answer::Yes } else { Answer::No };
+    }
+    match left_out(cases, Demand::AllRuns).answer() {
+        Answer::Yes if has_goal => Answer::No,
+        answer => answer,
+    }
+}
+
+/// Lists what the searches for the same claims have left out. There is one search for each set of
+/// liars. If a run has decided the question, the other runs do not matter, and the list is empty.
+pub(super) fn left_out(cases: &[Case], demand: Demand<'_>) -> LeftOut {
+    let mut left_out = LeftOut::default();
+    if cases.iter().any(Case::is_decisive) {
+        return left_out;
+    }
+    add_undecided_claims(&mut left_out, cases, demand);
+    for case in cases {
+        add_runs(&mut left_out, case, demand);
+        if case.goal.is_none() {
+            add_unasked_questions(&mut left_out, case, demand);
+        }
+    }
+    left_out
+}
+
+/// Returns the verdict on a claim for all sets of liars together.
+pub(super) fn weakest_status(cases: &[Case], claim: Claim) -> &Status {
+    let judgements = cases.iter().flat_map(|case| &case.findings.claims);
+    let statuses = judgements.filter(|it| it.claim == claim).map(|it| &it.status);
+    statuses.max().expect("each selected claim is in a search")
+}
+
+fn add_undecided_claims(left_out: &mut LeftOut, cases: &[Case], demand: Demand<'_>) {
+    let first = cases.first().expect("there is a set of liars, which may be empty");
+    let lacks_runs = cases.iter().any(|case| {
+        matches!(case.findings.conclusion(), Conclusion::Cut(..) | Conclusion::MoreLies(_))
+    });
+    for Judgement { claim, .. } in &first.findings.claims {
+        let status = weakest_status(cases, *claim);
+        let verdict = verdict_name(status);
+        let is_expected = demand.expects(*claim, verdict);
+        let is_unexpected = matches!(demand, Demand::Verdicts(_)) && !is_expected;
+        let is_listed = match status {
+            // The list has the missing runs, which explain this verdict.
+            Status::Covered => !lacks_runs || is_unexpected,
+            Status::Unasked | Status::NotEvaluated(_) => true,
+            Status::Held(_) | Status::Vacuous(_) | Status::Unsupposed(_) | Status::Violated => {
+                false
+            }
+        };
+        if is_listed {
+            let name = first.goal.clone().unwrap_or_else(|| first.reference.name(*claim));
+            let reason = format!("the verdict is `{verdict}`");
+            let omission = Omission::named(OmissionKind::Claim, [name], reason);
+            left_out.add(omission.accepted_if(is_expected));
+        }
+    }
+}
+
+/// Adds the runs that a search has not covered.
+fn add_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
+    let findings = &case.findings;
+    let runs =
+        |description, reason: &str| Omission::described(OmissionKind::Run, description, reason);
+    let expects_cut = demand.expects_cut(case);
+    for limit in findings.limits() {
+        if matches!((demand, limit), (Demand::Sample, Limit::Runs(_))) {
+            continue;
+        }
+        let reason = limit_words(limit);
+        if expects_cut && !is_own_limit(limit, &case.scope) {
+            let reason = format!("{reason}, and the configuration has not set this limit");
+            left_out.add(runs("some runs", &reason));
+        } else {
+            left_out.add(runs("some runs", &reason).accepted_if(expects_cut));
+        }
+    }
+    match findings.conclusion() {
+        Conclusion::Miscompiled => {
+            left_out.add(runs("all runs", "the specification is not compiled as defined"));
+        }
+        Conclusion::MoreLies(_) => {
+            let omission = runs("some runs", "liars have not tried all messages");
+            left_out.add(omission.accepted_if(expects_cut));
+        }
+        Conclusion::Violated
+        | Conclusion::Cut(..)
+        | Conclusion::Undecided
+        | Conclusion::Vacuous
+        | Conclusion::Verified => {}
+    }
+    if findings.remarks.unshown.is_some() {
+        left_out.add(runs("a run with a fault", "a limit has ended the search for that run"));
+    }
+    if findings.stall.is_some() {
+        left_out.add(runs("the rest of a run", "a stall is suspected"));
+    }
+}
+
+/// Adds what a search has not even looked for: faults that are allowed, and claims that are missing
+/// or apply to no event.
+fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
+    let Case { scope, reference, findings, .. } = case;
+    let conclusion = findings.conclusion();
+    let has_expectations = matches!(demand, Demand::Verdicts(_));
+    let shows_only_faults = conclusion == Conclusion::Verified && findings.claims.is_empty();
+    if scope.bounds.faults == Faults::Allowed {
+        let omission =
+            Omission::described(OmissionKind::Fault, "all faults", "`--allow-faults` is given");
+        left_out.add(omission.accepted_if(!shows_only_faults));
+    }
+    // A specification without claims may be checked only for faults. But if it defines propositions
+    // or is a test, the user has probably forgotten the claims.
+    if shows_only_faults {
+        let unclaimed = reference.unclaimed();
+        if !unclaimed.is_empty() {
+            let reason = "a `guarantee` is missing";
+            left_out.add(Omission::named(OmissionKind::Claim, unclaimed, reason));
+        } else if has_expectations {
+            let reason = "nothing is claimed";
+            left_out.add(Omission::described(OmissionKind::Claim, "all claims", reason));
+        }
+    }
+    // With expectations, `vacuous` is a verdict that is either expected or wrong.
+    if conclusion == Conclusion::Vacuous && !has_expectations {
+        let names = findings.claims.iter().map(|judgement| reference.name(judgement.claim));
+        left_out.add(Omission::named(OmissionKind::Claim, names, "no claim applies to any event"));
+    }
+}
+
+/// Whether a limit has ended a search no earlier than its configuration means it to end.
+///
+/// A configuration without any limit leaves the choice to the command line. But a limit of time or
+/// memory never counts unless the configuration has it, because its effect depends on the machine.
+fn is_own_limit(limit: Limit, Scope { deployment, bounds, .. }: &Scope) -> bool {
+    let own = deployment.configuration.verify.limits;
+    let has_none = own.states.is_none()
+        && own.depth.is_none()
+        && own.memory_mib.is_none()
+        && own.seconds.is_none();
+    match limit {
+        // Without `max-states`, a search without reductions has a fixed number of states.
+        Limit::States(_) if bounds.states_max.is_none() => true,
+        Limit::States(_) => has_none || own.states.is_some() && bounds.states_max >= own.states,
+        Limit::Depth(_) => has_none || own.depth.is_some() && bounds.depth_max >= own.depth,
+        Limit::Time(_) => own.seconds.is_some() && bounds.seconds_max >= own.seconds,
+        Limit::Memory(_) => own.memory_mib.is_some_and(|mib| bounds.memory_max_bytes >> 20 >= mib),
+        Limit::Vain(_) | Limit::Runs(_) => has_none,
+        // Every state was visited.
+        Limit::Endless | Limit::Standstill => true,
+        Limit::Disk(_) | Limit::Stopped | Limit::Observer | Limit::Misled | Limit::Reduced => false,
+    }
+}

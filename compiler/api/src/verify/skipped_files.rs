@@ -1,0 +1,124 @@
+//! Names the files that a verification of a folder or of a specification does not use.
+
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+use evc_base::FileId;
+use evc_driver::Files;
+
+use crate::discovery::{self, Pair, Role, has_ending};
+use crate::error::Result;
+use crate::left_out::{LeftOut, Omission, OmissionKind};
+
+/// A file whose name does not say what it is gets judged by this many of its first bytes.
+const HEAD_BYTES_MAX: u64 = 1 << 16;
+
+/// Lists the files that are skipped if `pairs` are verified, which [`discovery::to_verify`] has
+/// found for `path` without a named configuration. All these omissions are accepted.
+///
+/// # Errors
+/// If the folder, or a configuration in it, cannot be read.
+pub fn skipped_files(files: &dyn Files, path: &Path, pairs: &[Pair]) -> Result<LeftOut> {
+    let is_folder = files.is_folder(path);
+    let entries = match pairs.first() {
+        Some(pair) if !is_folder => discovery::neighbours(files, Path::new(&pair.specification))?,
+        Some(_) | None => discovery::entries(files, path)?,
+    };
+    let mut used = Vec::new();
+    for Pair { specification, configuration } in pairs {
+        used.extend(files.canonical(Path::new(specification)));
+        used.extend(files.canonical(configuration));
+    }
+    let mut left_out = LeftOut::default();
+    for entry in &entries {
+        if files.canonical(entry).is_ok_and(|entry| used.contains(&entry)) {
+            continue;
+        }
+        let omission = if has_ending(entry, "toml") {
+            of_toml(entry, &files.text(entry)?)
+        } else if files.is_folder(entry) {
+            if is_folder { of_subfolder(files, entry) } else { None }
+        } else if has_ending(entry, "evml") {
+            if is_folder { of_specification(files, entry) } else { None }
+        } else if is_backup(entry, &entries) {
+            None
+        } else {
+            of_other_file(files, entry)
+        };
+        if let Some(omission) = omission {
+            left_out.add(omission.accepted());
+        }
+    }
+    Ok(left_out)
+}
+
+fn of_toml(path: &Path, text: &str) -> Option<Omission> {
+    let (kind, reason) = match Role::of(text) {
+        Role::Unverified => (OmissionKind::Configuration, "a section `[verify]` is missing"),
+        Role::Malformed => (OmissionKind::File, "the TOML has a syntax error"),
+        Role::Verified | Role::Damaged => {
+            (OmissionKind::Configuration, "the name belongs to another specification")
+        }
+        Role::Other => return None,
+    };
+    Some(Omission::named(kind, [name(path)], reason))
+}
+
+/// Names a specification, unless it has no `main` and so can only be included.
+fn of_specification(files: &dyn Files, path: &Path) -> Option<Omission> {
+    if files.text(path).is_ok_and(|text| !tokens(&text).contains(&"main")) {
+        return None;
+    }
+    let reason = "a configuration with `[verify]` is missing";
+    Some(Omission::named(OmissionKind::Specification, [name(path)], reason))
+}
+
+/// Names a subfolder, if it has a configuration that a verification of the subfolder would use.
+fn of_subfolder(files: &dyn Files, path: &Path) -> Option<Omission> {
+    // A folder that the user may not read is not a part of the user's suite.
+    let configurations = discovery::with_role(files, path, Role::may_be_verified).ok()?;
+    if configurations.is_empty() {
+        return None;
+    }
+    Some(Omission::named(OmissionKind::Folder, [name(path)], "evc does not look into subfolders"))
+}
+
+/// Names a file that would be verified if its name had the right ending.
+fn of_other_file(files: &dyn Files, path: &Path) -> Option<Omission> {
+    if !files.is_file(path) {
+        return None;
+    }
+    let mut head = Vec::new();
+    files.reader(path).ok()?.take(HEAD_BYTES_MAX).read_to_end(&mut head).ok()?;
+    let head = String::from_utf8_lossy(&head);
+    let head = head.trim_start_matches('\u{feff}');
+    let reason = if head.contains("[verify") && Role::of(head) == Role::Verified {
+        "the name of a configuration has to end in `.toml`"
+    } else if head.contains("specification") && is_whole_specification(head) {
+        "the name of a specification has to end in `.evml`"
+    } else {
+        return None;
+    };
+    Some(Omission::named(OmissionKind::File, [name(path)], reason))
+}
+
+fn is_whole_specification(text: &str) -> bool {
+    let tokens = tokens(text);
+    tokens.first() == Some(&"specification") && tokens.contains(&"main")
+}
+
+/// Whether a file is an editor's copy of another one, as `ring.toml~` is beside `ring.toml`.
+fn is_backup(path: &Path, entries: &[PathBuf]) -> bool {
+    let is_source = |entry: &&PathBuf| has_ending(entry, "toml") || has_ending(entry, "evml");
+    entries.iter().filter(is_source).any(|original| name(path).starts_with(&name(original)))
+}
+
+/// Splits an evml text into its tokens, without the comments.
+fn tokens(text: &str) -> Vec<&str> {
+    let (tokens, _) = evc_syntax::tokens(FileId(0), text);
+    tokens.iter().filter_map(|(span, _)| text.get(span.start as usize..span.end as usize)).collect()
+}
+
+fn name(path: &Path) -> String {
+    path.file_name().expect("an entry of a folder has a name").to_string_lossy().into_owned()
+}
