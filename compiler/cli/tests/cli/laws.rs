@@ -7,4 +7,5 @@ mod histories;
 mod logs;
 mod proofs;
 mod rankings;
+mod suites;
 pub mod verdicts;

@@ -30,7 +30,7 @@ mod contexts;
 mod deadlines;
 mod fairness;
 mod input;
-mod interruption;
+pub mod interruption;
 mod invariants;
 pub mod laws;
 mod lemmas;

@@ -17,9 +17,11 @@ const RANDOM_CALLS: usize = 2;
 const ROUNDS_MAX: usize = 6;
 
 /// Counts calls, and says from one of them on that the time is over.
-struct Countdown {
+pub struct Countdown {
     calls: AtomicU64,
     last: u64,
+    /// The time limit for which the calls stand. Without one, the work ends as after Ctrl-C.
+    seconds: Option<u64>,
     /// The number of calls before each round.
     rounds: Mutex<Vec<u64>>,
     /// Whether it would name a claim if it ended the program by force.
@@ -28,7 +30,18 @@ struct Countdown {
 
 impl Countdown {
     fn new(last: u64) -> Self {
-        Self { calls: AtomicU64::new(0), last, rounds: Mutex::default(), has_suspect: false.into() }
+        Self {
+            calls: AtomicU64::new(0),
+            last,
+            seconds: None,
+            rounds: Mutex::default(),
+            has_suspect: false.into(),
+        }
+    }
+
+    /// Says at the call `last` that a limit of some seconds is reached.
+    pub fn of_seconds(last: u64, seconds: u64) -> Self {
+        Self { seconds: Some(seconds), ..Self::new(last) }
     }
 }
 
@@ -60,7 +73,10 @@ impl Meter for &Countdown {
     }
 
     fn reason(&self, limit: Limit) -> Limit {
-        limit
+        match self.seconds {
+            Some(seconds) if limit == Limit::Stopped => Limit::Time(seconds),
+            Some(_) | None => limit,
+        }
     }
 
     fn end(&mut self, _: &Coverage) {}

@@ -20,7 +20,7 @@ const PROTOCOLS: u64 = 300;
 const NOT_DRAWN: [(&str, &str); 10] = [
     ("agree", "it builds generated Rust, which `.ci/campaign rust` compares with the definition"),
     ("engine", "the same; the search itself steps the interpreter with both engines"),
-    ("time", "timing would decide the test; `--max-states` and `--depth` draw limits"),
+    ("time", "timing would decide the test; the law of suites draws it with a simulated clock"),
     ("disk", "only large searches use it; the tests of `evc-search` spill small ones"),
     ("explore", "it serves a page after the search"),
     ("trace", "it writes the counterexample after the search"),
