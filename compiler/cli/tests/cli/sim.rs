@@ -7,4 +7,5 @@ mod pages;
 mod runs;
 mod states;
 mod timers;
+mod type_parameters;
 mod verdicts;

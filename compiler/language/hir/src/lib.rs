@@ -52,6 +52,8 @@ pub struct Hir {
     pub params: Vec<Param>,
     /// The declared types.
     pub type_defs: Vec<TypeDef>,
+    /// The abbreviations of types, in order: first those of the library.
+    pub abbreviations: Vec<Abbreviation>,
     /// The constants: those of the library are its primitives, which engines know by name; others
     /// have no value.
     pub constants: Vec<Constant>,
@@ -267,6 +269,22 @@ pub struct Param {
     pub ty: TyId,
     /// The proposition after `|`, which may mention the parameter; it has no effect at run time.
     pub constraint: Option<Expr>,
+    /// Its documentation comment.
+    pub doc: Option<String>,
+    /// Where its name is declared.
+    pub span: Span,
+}
+
+/// `type T = U`. Types do not mention abbreviations, but each use of one without variables is the
+/// same node of [`Types`].
+#[derive(Clone, Debug)]
+pub struct Abbreviation {
+    /// Its name.
+    pub name: SmolStr,
+    /// The type that it stands for.
+    pub scheme: Scheme,
+    /// The `include` of its text, if it is in an included one.
+    pub include: Option<IncludeId>,
     /// Its documentation comment.
     pub doc: Option<String>,
     /// Where its name is declared.

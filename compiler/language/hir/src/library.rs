@@ -21,4 +21,13 @@ impl LibraryType {
             _ => return None,
         })
     }
+
+    /// The number of types that it takes.
+    pub fn arity(self) -> usize {
+        match self {
+            Self::Map => 2,
+            Self::Signed => 1,
+            Self::Digest => 0,
+        }
+    }
 }

@@ -133,15 +133,29 @@ impl Checker {
                 }
             };
             match ty {
-                Some(ty) => given.push((written.map(|given| given.name.span), id, ty)),
+                Some(ty) => given.push((written.expect("it has a type").name.span, id, ty)),
                 None => self.open.push(id),
             }
         }
         given.sort_by_key(|(place, ..)| *place);
-        for (_, id, ty) in given {
+        for (place, id, ty) in given {
+            if self.mentions_any(ty, &[id]) {
+                self.circular(id, place);
+                self.open.push(id);
+                continue;
+            }
             evc_sema::give_type(&mut self.configuration.hir, id, ty);
             self.configuration.types.push((id, ty));
         }
+    }
+
+    /// Reports a type parameter whose type contains it, by way of a record or an abbreviation.
+    fn circular(&mut self, id: TypeDefId, place: Span) {
+        let name = &self.hir()[id].name;
+        let message = format!("the type of `{name}` contains `{name}` itself");
+        let help = format!("give it a type whose declaration does not mention `{name}`");
+        let found = Diagnostic::error(codes::CONFIG_SYNTAX, place, message);
+        self.found.push(found.here("only a data type can be recursive").help(help));
     }
 
     /// The type given to a type parameter; reports an error if it is not a type.
@@ -485,8 +499,8 @@ impl Checker {
             }
             codes::UNKNOWN_TYPE => {
                 finding.help = Some(
-                    "a configuration knows the built-in types, those of the library and the data \
-                     types of the specification"
+                    "a configuration knows the built-in types, those of the library and those \
+                     that the specification declares"
                         .to_owned(),
                 );
             }
@@ -512,10 +526,14 @@ impl Checker {
 
     /// Whether a type mentions a type parameter without a type.
     pub(super) fn is_open(&self, ty: TyId) -> bool {
-        let is_open = |view: View<'_>| match view {
-            View::Con(Con::Named(id, _), _) => self.open.contains(id),
+        self.mentions_any(ty, &self.open)
+    }
+
+    fn mentions_any(&self, ty: TyId, parameters: &[TypeDefId]) -> bool {
+        let is_one = |view: View<'_>| match view {
+            View::Con(Con::Named(id, _), _) => parameters.contains(id),
             _ => false,
         };
-        self.hir().types.any(ty, &is_open)
+        self.hir().types.any(ty, &is_one)
     }
 }

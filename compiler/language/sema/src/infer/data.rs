@@ -44,7 +44,7 @@ impl Infer {
             ItemKind::MapParameter { name, key, value } => {
                 self.map_parameter(item, name, key, value);
             }
-            ItemKind::TypeAlias { vars, name, ty } => self.abbreviation(vars, name, ty),
+            ItemKind::TypeAlias { vars, name, ty } => self.abbreviation(item, vars, name, ty),
             ItemKind::Data { name, constructors } => self.data(item, name, constructors),
             ItemKind::AbsType { name, ty, bindings } => {
                 self.abstract_type(item, name, ty, bindings);

@@ -1,14 +1,14 @@
 //! Texts from outside a specification: expressions and types of a configuration.
 
-use evc_base::Diagnostic;
+use evc_base::{Diagnostic, Span};
 use evc_syntax::ast;
 use smol_str::SmolStr;
 
 use super::record::Written;
 use super::{Alias, Infer};
 use crate::hir::{
-    Constant, ConstantId, DataFunction, DefId, Expr, Hir, LibraryType, LocalId, ParamId, TypeDefId,
-    TypeDefKind,
+    Abbreviation, Constant, ConstantId, DataFunction, DefId, Expr, Hir, LibraryType, LocalId,
+    ParamId, TypeDef, TypeDefId, TypeDefKind,
 };
 use crate::names::Entry;
 use crate::prelude;
@@ -48,6 +48,7 @@ pub fn analyse_expr(
     let mut infer = Infer::outside(hir);
     infer.constructors_are_functions = context.constructors_are_functions;
     infer.declare_signed();
+    infer.declare_digest();
     infer.bind_library();
     infer.bind_constructors();
     infer.declare_records(expected);
@@ -69,14 +70,14 @@ pub fn analyse_expr(
 }
 
 /// Replaces a type parameter without variables by a type of `hir`, everywhere in the tree. The type
-/// comes from [`analyse_type`], so it does not contain the parameter.
+/// must not contain the parameter.
 pub fn give_type(hir: &mut Hir, parameter: TypeDefId, ty: TyId) {
     hir.types.define(parameter, ty);
 }
 
-/// Analyses a type from outside. In scope are the built-in types, those of the library, the data
-/// types and abstract types of `hir`, and [given](give_type) type parameters. The result is `hir`
-/// with the type added; it has no variables unless there are errors.
+/// Analyses a type from outside. In scope are the built-in types, those of the library, the
+/// abbreviations, data types and abstract types of `hir`, and [given](give_type) type parameters.
+/// The result is `hir` with the type added; it has no variables unless there are errors.
 pub fn analyse_type(hir: &Hir, ty: &ast::Type) -> (Hir, TyId, Vec<Diagnostic>) {
     let mut infer = Infer::outside(hir.clone());
     infer.declare_types();
@@ -132,28 +133,70 @@ impl Infer {
     /// Declares `signed l v` for values that clients have signed, unless the specification knows no
     /// signed values. Only texts from outside have it: specifications sign with `sign`.
     fn declare_signed(&mut self) {
-        const NAME: &str = "signed";
-        let defs = self.hir.type_defs.iter().enumerate();
-        let is_signed = |kind: &TypeDefKind| {
-            matches!(kind, TypeDefKind::Constant { library: Some(LibraryType::Signed), .. })
-        };
-        let Some((index, def)) = defs.into_iter().find(|(_, def)| is_signed(&def.kind)) else {
-            return;
-        };
-        let is_declared = |constant: &Constant| constant.library && constant.name == NAME;
-        if self.hir.constants.iter().any(is_declared) {
-            return;
-        }
-        let con = Con::Named(TypeDefId(index as u32), def.name.clone());
-        let span = def.span;
+        let Some(id) = self.find_library_type(LibraryType::Signed) else { return };
+        let con = Con::Named(id, self.hir[id].name.clone());
         let loc = self.atom(Con::Loc);
         let types = &mut self.hir.types;
         let (content, generic) = types.generic();
         let signed = types.con(con, vec![content]);
         let function = types.arrow(content, signed);
         let scheme = Scheme { generics: vec![generic], ty: types.arrow(loc, function) };
-        let name = NAME.into();
-        self.hir.constants.push(Constant { name, scheme, library: true, doc: None, span });
+        self.declare_library_constant("signed", scheme, id);
+    }
+
+    /// Declares the library's `digest`, which a specification need not use to have digests.
+    fn declare_digest(&mut self) {
+        let Some(id) = self.find_library_type(LibraryType::Digest) else { return };
+        let digest = self.atom(Con::Named(id, self.hir[id].name.clone()));
+        let types = &mut self.hir.types;
+        let (content, generic) = types.generic();
+        types.demand_equality(generic);
+        let scheme = Scheme { generics: vec![generic], ty: types.arrow(content, digest) };
+        self.declare_library_constant("digest", scheme, id);
+    }
+
+    /// Adds the constructor of a type of the library to the tree, unless the tree has it.
+    fn declare_library_constant(&mut self, name: &str, scheme: Scheme, of: TypeDefId) {
+        let constants = &self.hir.constants;
+        if !constants.iter().any(|constant| constant.library && constant.name == name) {
+            let span = self.hir[of].span;
+            let name = name.into();
+            self.hir.constants.push(Constant { name, scheme, library: true, doc: None, span });
+        }
+    }
+
+    fn find_library_type(&self, wanted: LibraryType) -> Option<TypeDefId> {
+        let is_wanted = |def: &TypeDef| match def.kind {
+            TypeDefKind::Constant { library, .. } => library == Some(wanted),
+            _ => false,
+        };
+        self.hir.type_defs.iter().position(is_wanted).map(|index| TypeDefId(index as u32))
+    }
+
+    /// The type of the library that a text from outside names. The tree has only the part of the
+    /// library that the specification uses, so the type is added to it if it is missing.
+    pub(super) fn library_type_for_outside(&mut self, name: &ast::Name) -> Option<Alias> {
+        if !self.outer {
+            return None;
+        }
+        if name.text == "Set" {
+            let map = self.add_library_type(LibraryType::Map, "Map", name.span);
+            let unit = self.atom(Con::Unit);
+            let (element, generic) = self.hir.types.generic();
+            let ty = self.hir.types.con(Con::Named(map, "Map".into()), [element, unit]);
+            return Some(Alias::Known(Scheme { generics: vec![generic], ty }));
+        }
+        let id = self.add_library_type(LibraryType::named(&name.text)?, &name.text, name.span);
+        Some(self.declared_type(id))
+    }
+
+    fn add_library_type(&mut self, library: LibraryType, name: &str, span: Span) -> TypeDefId {
+        self.find_library_type(library).unwrap_or_else(|| {
+            let kind = TypeDefKind::Constant { decider: None, library: Some(library) };
+            let arity = library.arity();
+            self.hir.type_defs.push(TypeDef { name: name.into(), arity, kind, doc: None, span });
+            TypeDefId(self.hir.type_defs.len() as u32 - 1)
+        })
     }
 
     /// Adds the functions of all data constructors to the scope.
@@ -176,6 +219,12 @@ impl Infer {
 
     /// Brings into scope the declared types that a configuration may use.
     fn declare_types(&mut self) {
+        let (own, included): (Vec<_>, Vec<_>) =
+            self.hir.abbreviations.iter().partition(|it| it.include.is_none());
+        // Each entry hides the earlier ones of its name.
+        for Abbreviation { name, scheme, .. } in included.into_iter().chain(own) {
+            self.aliases.insert(name.clone(), Alias::Known(scheme.clone()));
+        }
         for record in self.hir.types.named_records().iter().filter(|record| record.is_alias) {
             self.aliases.insert(record.name.clone(), Alias::Known(prelude::monomorphic(record.ty)));
         }
@@ -188,17 +237,20 @@ impl Infer {
                 TypeDefKind::Parameter { .. } => self.hir.types.is_defined(id),
                 TypeDefKind::Set { .. } | TypeDefKind::Map { .. } | TypeDefKind::Unread => false,
             };
-            if !is_known {
-                continue;
+            if is_known {
+                let name = def.name.clone();
+                let alias = self.declared_type(id);
+                self.aliases.insert(name, alias);
             }
-            let name = def.name.clone();
-            let arity = def.arity;
-            let types = &mut self.hir.types;
-            let variables: Vec<_> = (0..arity).map(|_| types.generic()).collect();
-            let args: Vec<_> = variables.iter().map(|(ty, _)| *ty).collect();
-            let generics = variables.iter().map(|(_, generic)| *generic).collect();
-            let ty = types.con(Con::Named(id, name.clone()), args);
-            self.aliases.insert(name, Alias::Known(Scheme { generics, ty }));
         }
+    }
+
+    /// The meaning of the name of a declared type.
+    fn declared_type(&mut self, id: TypeDefId) -> Alias {
+        let con = Con::Named(id, self.hir[id].name.clone());
+        let arity = self.hir[id].arity;
+        let types = &mut self.hir.types;
+        let (args, generics): (Vec<_>, Vec<_>) = (0..arity).map(|_| types.generic()).unzip();
+        Alias::Known(Scheme { generics, ty: types.con(con, args) })
     }
 }

@@ -8,8 +8,8 @@ use smol_str::{SmolStr, format_smolstr};
 use super::types::is_type;
 use super::{Alias, Infer};
 use crate::hir::{
-    Constant, ConstantId, Expr, ExprKind, LibraryType, Operation, Param, ParamId, TypeDef,
-    TypeDefId, TypeDefKind,
+    Abbreviation, Constant, ConstantId, Expr, ExprKind, LibraryType, Operation, Param, ParamId,
+    TypeDef, TypeDefId, TypeDefKind,
 };
 use crate::names::Entry;
 use crate::prelude::monomorphic;
@@ -316,10 +316,23 @@ impl Infer {
     }
 
     /// `type ('a, 'b) T = U`
-    pub(super) fn abbreviation(&mut self, vars: &[ast::Name], name: &ast::Name, ty: &ast::Type) {
+    pub(super) fn abbreviation(
+        &mut self,
+        item: &ast::Item,
+        vars: &[ast::Name],
+        name: &ast::Name,
+        ty: &ast::Type,
+    ) {
         let written = ty;
         let (generics, ty) = self.with_variables(vars, |infer| infer.ty(written));
         let scheme = if generics.is_empty() { monomorphic(ty) } else { Scheme { generics, ty } };
+        self.hir.abbreviations.push(Abbreviation {
+            name: name.text.clone(),
+            scheme: scheme.clone(),
+            include: self.unit.include,
+            doc: item.doc.clone(),
+            span: name.span,
+        });
         self.declare_type(name, Alias::Known(scheme));
         self.name_record(name, written, ty);
     }

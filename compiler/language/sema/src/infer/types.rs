@@ -65,7 +65,8 @@ impl Infer {
         self.note_type(name);
         let args: Vec<_> = args.iter().map(|arg| self.part(arg)).collect();
         let declared = self.aliases.get(&name.text).cloned();
-        match declared.or_else(|| self.library_type(name).map(|(alias, _)| alias)) {
+        let declared = declared.or_else(|| self.library_type(name).map(|(alias, _)| alias));
+        match declared.or_else(|| self.library_type_for_outside(name)) {
             Some(Alias::Known(scheme) | Alias::Fixed(scheme, _)) => {
                 if !self.arity(name, scheme.generics.len(), args.len()) {
                     return self.fresh();
