@@ -615,7 +615,7 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-                0x23420ce4c354b6a0a833f6b8a3ba9e99,
+                0x4f414cefeec135c9bcc938be6085c3af,
                 &[
                     "Progress : {put_received : Bool; votes_received : Int; vote_sent : Bool; commits_received : Int; commit_sent : Bool; could_choose : Bool; has_chosen : Bool}",
                 ],
@@ -685,7 +685,7 @@ impl std::ops::Deref for Spec {
 impl Spec {
     fn new(params: &Fixed<Params>) -> Self { Self(params.clone()) }
 
-    /// How many replicas may be faulty. (`commit.evml:50`)
+    /// The thresholds are those of a protocol for so many faulty replicas. (`commit.evml:50`)
     fn faulty(&self) -> Result<i64, Fault> { Ok(num::subtract(self.r, 1, site(50, 14))? / 3) }
 
     /// So many votes, including the replica's own one, commit the update. (`commit.evml:53`)

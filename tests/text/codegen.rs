@@ -134,8 +134,8 @@ fn the_handlers_of_a_process_stand_together() {
         fn log_on_discard(&mut self, first: i64) -> Result<(), Fault>
         /// The process `Leader`. (`example.evml:267`)
         fn leader_on_propose(&mut self, slot: i64, cmd: Cmd)
-        fn leader_on_adopted
-        fn leader_on_preempted_or_ping(&mut self, ballot: (i64, i64), fx: &mut Effects<Msg<Cmd>>)
+        fn leader_on_adopted(&mut self, ballot: Ballot, first: i64, accepted: &AcceptedType<Cmd>)
+        fn leader_on_preempted_or_ping(&mut self, ballot: Ballot, fx: &mut Effects<Msg<Cmd>>)
         fn leader_on_tick(&mut self) -> Result<(), Fault>
         fn leader_on_decision(&mut self, slot: i64)
         /// The process `Replica`. (`example.evml:313`)
@@ -279,4 +279,57 @@ fn the_protocols_of_the_papers_copy_no_collection() {
         let analysis = evc_driver::analyse(&evc_driver::Disk, &path).expect("the example exists");
         assert_eq!(copy_notes(&analysis), "", "{name}");
     }
+}
+
+/// `span` is a pair of integers too, but no ballot. The body of `accepted` had its name first.
+#[test]
+fn abbreviations_and_constants_keep_their_names() {
+    let text = include_str!("../codegen/abbreviations.evml");
+    let types = ["pub type", "pub ballot", "pub span", "pub all", "Told(S", "pub struct Node"];
+    let constants = ["RESERVED", "PAGE", "LEAST", "PROTOCOL", "GREETING", "CRATE"];
+    expect![[r#"
+        const RESERVED: i64 = 1000000000;
+        const PAGE: i64 = 4096;
+        const LEAST: i64 = -9223372036854775808;
+        const PROTOCOL: &str = "paxos";
+        const GREETING_TEXT: &str = "hello";
+        const GREETING_TEXT2: &str = "hi";
+        const CRATE: i64 = 7;
+        pub struct Accepted<Cmd: Datum = Value> { pub all: AcceptedType<Cmd>, pub next: i64 }
+        pub struct Accept<Cmd: Datum = Value> { pub ballot: Ballot, pub span: (i64, i64), pub cmd: Cmd }
+        pub type Ballot = (i64, i64);
+        pub type Slot = i64;
+        pub type Entry<Cmd = Value> = (Ballot, i64, Cmd);
+        pub type AcceptedType<Cmd = Value> = Vec<Entry<Cmd>>;
+        pub type SetType = Bag<Tok>;
+        pub type VecType = Vec<String>;
+        Told(SetType, VecType, i64),
+        pub struct Node<Cmd: Datum = Value> { loc: Loc, spec: Spec<Cmd>, log: AcceptedType<Cmd> }
+        self.log.insert(0, (ballot, i64::max(n, RESERVED), cmd));
+        fx.send(self.spec.client, Msg::Accepted(Accepted { all: self.log.clone(), next: PAGE }));
+        let number = if text == GREETING_TEXT { CRATE } else { LEAST };
+        Bag::from([Tok::new(PROTOCOL), Tok::new("paxos")]),
+        Vec::from([GREETING_TEXT2.to_owned()]),
+    "#]].assert_eq(&lines_of_example(text, &[types, constants].concat()));
+}
+
+#[test]
+fn aneris_spells_out_its_message_once() {
+    let path = evc_tests::root().join("examples/aneris/aneris.evml");
+    let analysis = evc_driver::analyse(&evc_driver::Disk, path.to_str().expect("a path is text"));
+    let analysis = analysis.expect("the file is there");
+    let system = evc_driver::lower(&analysis).expect("it compiles");
+    let rust = evc_codegen::generate(&system, &analysis.sources).expect("it becomes Rust");
+    let rust = rust.in_place(|usual| evc_driver::as_written(&analysis, usual)).module();
+    for (spelled, name) in [
+        ("(Id, Sum<Tok, Op>)", "pub type Message<Op = Value> = "),
+        ("1000000000", "const RESERVED: i64 = "),
+    ] {
+        assert!(rust.contains(&format!("{name}{spelled};")), "{name}");
+        assert_eq!(rust.matches(spelled).count(), 1, "{spelled}");
+    }
+    assert!(!rust.contains("((Loc, i64), Sum<Tok, Op>)"));
+    assert!(rust.contains("pub ballot_num: Ballot,") && !rust.contains("ballot: (i64, i64)"));
+    // The reports are pairs of integers, too.
+    assert!(!rust.contains("Map<Loc, Ballot>"));
 }

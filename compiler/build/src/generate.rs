@@ -37,10 +37,14 @@ pub fn generate(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Generated, B
     };
     let system = evc_driver::lower(&analysis).map_err(refused)?;
     let rust = evc_codegen::generate(&system, &analysis.sources).map_err(refused)?;
+    let mut warnings = report(&analysis.diagnostics, Format::Short);
+    for warning in rust.name_warnings() {
+        warnings += &format!("{name}: warning: {warning}\n");
+    }
     Ok(Generated {
         stem: stem.to_owned(),
         text: rust.in_place(|usual| evc_driver::as_written(&analysis, usual)).items(),
-        warnings: report(&analysis.diagnostics, Format::Short),
+        warnings,
     })
 }
 

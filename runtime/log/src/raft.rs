@@ -14,6 +14,10 @@ const fn site(line: u32, column: u32) -> Site {
     Site::new("raft-server.evml", line, column)
 }
 
+/// A restart skips to the next multiple of this number, so that no earlier witness counts for a
+/// later read. A node has to store only that multiple, and so it does not sync for each read.
+/// (`raft-server.evml:933`)
+const READS_IN_A_LIFE: i64 = 1000000000;
 /// What a configuration gives to the specification.
 #[derive(Clone, Debug)]
 pub struct Params<Cmd: Datum = Value, ValueType: Datum = Value> {
@@ -240,7 +244,7 @@ pub struct Machine<ValueType: Datum = Value> {
     pub index: i64,
     pub term: i64,
     pub members: Members,
-    pub numbers: Map<Loc, i64>,
+    pub numbers: Numbers,
     pub count: i64,
     pub value: ValueType,
 }
@@ -286,7 +290,7 @@ evc_runtime::record!(Witness { peer, number, term, basis });
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Office {
     pub peers: Map<Loc, Peer>,
-    pub numbers: Map<Loc, i64>,
+    pub numbers: Numbers,
     pub heir: Sum<Loc, ()>,
     pub unstored: i64,
     pub rounds: Map<Loc, Round>,
@@ -311,7 +315,7 @@ evc_runtime::record!(Ballot { term, candidate, last_index, last_term });
 
 /// The record `Entry`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Entry<Cmd: Datum = Value> { pub term: i64, pub content: Sum<Proposal<Cmd>, Members> }
+pub struct Entry<Cmd: Datum = Value> { pub term: i64, pub content: Content<Cmd> }
 evc_runtime::record!(Entry<Cmd> { term, content });
 
 /// The record `Server`.
@@ -389,6 +393,13 @@ evc_runtime::record!(Appended { term, peer, success, index });
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Vote { pub term: i64, pub voter: Loc }
 evc_runtime::record!(Vote { term, voter });
+
+/// For each server, the number of its last proposal. (`raft-server.evml:67`)
+pub type Numbers = Map<Loc, i64>;
+
+/// An entry of a log: the term of the leader that wrote it, and a proposal or a roster, which
+/// names the members from here on. (`raft-server.evml:71`)
+pub type Content<Cmd = Value> = Sum<Proposal<Cmd>, Members>;
 
 /// The messages.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -602,7 +613,7 @@ impl<Cmd: Datum, ValueType: Datum> Undo<Cmd, ValueType> {
     }
 
     #[inline]
-    fn insert_in_numbers(&mut self, key: Loc, new: i64, place: &mut Map<Loc, i64>) {
+    fn insert_in_numbers(&mut self, key: Loc, new: i64, place: &mut Numbers) {
         let old = place.insert(key, new);
         if self.old_role.is_none() {
             self.old_in_numbers.get_or_insert(key, old);
@@ -667,7 +678,7 @@ impl<Cmd: Datum, ValueType: Datum> Undo<Cmd, ValueType> {
     }
 
     #[inline]
-    fn insert_in_machine_numbers(&mut self, key: Loc, new: i64, place: &mut Map<Loc, i64>) {
+    fn insert_in_machine_numbers(&mut self, key: Loc, new: i64, place: &mut Numbers) {
         let old = place.insert(key, new);
         if self.old_machine.is_none() {
             self.old_in_machine_numbers.get_or_insert(key, old);
@@ -828,7 +839,9 @@ impl<Cmd: Datum, ValueType: Datum> Node<Cmd, ValueType> {
 
 impl<Cmd: Datum, ValueType: Datum> Node<Cmd, ValueType> {
     fn restarted(&mut self, fx: &mut Effects<Msg<Cmd, ValueType>>) -> Result<(), Fault> {
-        let number = num::multiply(self.reads.number / 1000000000 + 1, 1000000000, site(937, 16))?;
+        let number = num::multiply(
+            self.reads.number / READS_IN_A_LIFE + 1, READS_IN_A_LIFE, site(937, 16),
+        )?;
         self.server_on_restarted(fx)?;
         self.reads_on_restarted(number);
         Ok(())
@@ -1817,7 +1830,7 @@ impl<'a, Cmd: Datum, ValueType: Datum> Event<'a, Cmd, ValueType> {
     /// Adds an entry to the leader's log, and feeds the peers. A single voter needs no answer to commit
     /// it. (`raft-server.evml:449`)
     fn write(
-        &mut self, slf: Loc, content: Sum<Proposal<Cmd>, Members>, s: &mut Server<Cmd, ValueType>,
+        &mut self, slf: Loc, content: Content<Cmd>, s: &mut Server<Cmd, ValueType>,
     ) -> Result<(), Fault> {
         self.undo.set_unstored(
             if self.spec.defers {
@@ -2191,7 +2204,7 @@ impl<'a, Cmd: Datum, ValueType: Datum> Event<'a, Cmd, ValueType> {
             let voters = self.spec.voters_of(s);
             if 2 * (voters.keys().filter(|&voter| votes.contains(voter)).count() as i64)
                 > (voters.len() as i64) {
-                let mut numbers: Map<Loc, i64> = s.machine.numbers.clone();
+                let mut numbers: Numbers = s.machine.numbers.clone();
                 for index in between(s.machine.index, self.spec.last_index(&s.log)?)? {
                     let entry = self.spec.entry_at(index, &s.log)?;
                     if let Sum::Inl(proposal) = &entry.content {

@@ -70,7 +70,8 @@ fn printed(text: &str) -> Result<String, Failure> {
     let written = evc_driver::as_written(&analysis, &system);
     // The generator would answer a refusal of this system by inlining its functions.
     generate(&written)?;
-    Ok(instrumented(&generate(&system)?.in_place(|_| written.clone()).module()))
+    let rust = generate(&system)?.in_place(|_| written.clone()).with_declared_names("");
+    Ok(instrumented(&rust.module()))
 }
 
 /// Writes a call of the macro. Every third one names the file, and the others have its tokens.

@@ -9,6 +9,10 @@ use crate::listing::{Declaration, Kind, Listing};
 use crate::names::{Export, Names, exports};
 use crate::signature::{Printer, number_lifetimes};
 
+/// The crate as which a generated module is described. Its aliases are expanded, because a later
+/// evc may write one where an earlier one has spelled out the type.
+const GENERATED: &str = "generated";
+
 /// The traits that rustdoc lists although stable Rust cannot name them.
 const UNSTABLE_TRAITS: &[&str] = &["Freeze", "StructuralPartialEq", "TrivialClone", "UnsafeUnpin"];
 
@@ -312,8 +316,16 @@ impl<'c> Lister<'c> {
 
     /// Prints something, and exposes the items that occur in it.
     fn print<T>(&mut self, scope: &Scope<'c>, print: impl FnOnce(&mut Printer<'_>) -> T) -> T {
+        let crates = self.crates;
+        let alias = |id| match crates.origin(scope.owner.with(id)) {
+            Origin::Described(item) if item.krate == GENERATED => match &crates.item(item).inner {
+                ItemEnum::TypeAlias(alias) => Some(alias.clone()),
+                _ => None,
+            },
+            _ => None,
+        };
         let mut name = |id| self.names.expose(scope.owner.with(id));
-        print(&mut Printer::new(&mut name, &scope.generics, scope.self_type))
+        print(&mut Printer::new(&mut name, &scope.generics, scope.self_type).expanding(&alias))
     }
 }
 

@@ -1,11 +1,11 @@
 //! Types and signatures as text, without the names that their author chose for parameters.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rustdoc_types::{
     AssocItemConstraint, AssocItemConstraintKind, FunctionHeader, FunctionSignature, GenericArg,
     GenericArgs, GenericBound, GenericParamDefKind, Generics, Id, Path, PreciseCapturingArg, Term,
-    TraitBoundModifier, Type, WherePredicate,
+    TraitBoundModifier, Type, TypeAlias, WherePredicate,
 };
 
 use crate::listing::Declaration;
@@ -18,6 +18,10 @@ pub struct Printer<'p> {
     scopes: &'p [&'p Generics],
     /// What `Self` stands for in an `impl`.
     self_type: Option<&'p Type>,
+    /// Gives the definition of a type alias that is printed as what it stands for.
+    alias: &'p dyn Fn(Id) -> Option<TypeAlias>,
+    /// The arguments of the alias whose definition is being printed, by their parameters.
+    alias_arguments: BTreeMap<String, String>,
 }
 
 impl<'p> Printer<'p> {
@@ -26,7 +30,12 @@ impl<'p> Printer<'p> {
         scopes: &'p [&'p Generics],
         self_type: Option<&'p Type>,
     ) -> Self {
-        Self { name, scopes, self_type }
+        Self { name, scopes, self_type, alias: &|_| None, alias_arguments: BTreeMap::new() }
+    }
+
+    /// The same printer, which expands these aliases.
+    pub fn expanding(self, alias: &'p dyn Fn(Id) -> Option<TypeAlias>) -> Self {
+        Self { alias, ..self }
     }
 
     /// A signature with all bounds in scope, whether they stand at a parameter or after `where`.
@@ -133,7 +142,13 @@ impl<'p> Printer<'p> {
 
     pub fn ty(&mut self, ty: &Type) -> String {
         match ty {
-            Type::ResolvedPath(path) => self.path(path),
+            Type::ResolvedPath(path) => match (self.alias)(path.id) {
+                Some(alias) => self.expansion(&alias, path.args.as_deref()),
+                None => self.path(path),
+            },
+            Type::Generic(name) if let Some(argument) = self.alias_arguments.get(name) => {
+                argument.clone()
+            }
             Type::Generic(name) => match self.self_type {
                 Some(self_type) if name == "Self" => self.ty(self_type),
                 _ => self.parameter(name),
@@ -165,6 +180,21 @@ impl<'p> Printer<'p> {
                 format!("<{owner}{}>::{name}{arguments}", of_trait.unwrap_or_default())
             }
         }
+    }
+
+    /// The type that an alias stands for. Each of its parameters has an argument.
+    fn expansion(&mut self, alias: &TypeAlias, arguments: Option<&GenericArgs>) -> String {
+        let mut given = BTreeMap::new();
+        if let Some(GenericArgs::AngleBracketed { args, .. }) = arguments {
+            for (parameter, argument) in alias.generics.params.iter().zip(args) {
+                given.insert(parameter.name.clone(), self.argument(argument));
+            }
+        }
+        assert_eq!(given.len(), alias.generics.params.len(), "generated code gives all arguments");
+        let outer = std::mem::replace(&mut self.alias_arguments, given);
+        let text = self.ty(&alias.type_);
+        self.alias_arguments = outer;
+        text
     }
 
     fn types(&mut self, types: &[Type]) -> String {

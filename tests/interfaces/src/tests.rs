@@ -9,6 +9,11 @@ use crate::{Crates, Listing, breaks, list};
 
 /// The listing of the promised crate `api`. The text before a line `---` is the crate `inner`.
 fn listing(text: &str, released: &Listing) -> Listing {
+    listing_as("api", text, released)
+}
+
+/// The same for a crate of any name.
+fn listing_as(name: &str, text: &str, released: &Listing) -> Listing {
     let folder = tempfile::tempdir().unwrap();
     let run = |program: &str, arguments: &str| {
         let mut command = Command::new(program);
@@ -17,18 +22,19 @@ fn listing(text: &str, released: &Listing) -> Listing {
         let output = command.output().unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     };
+    let api = format!("api.rs --crate-name={name}");
     let json = "-Zunstable-options --output-format=json --document-hidden-items -o .";
-    if let Some((inner, api)) = text.split_once("---\n") {
+    if let Some((inner, own)) = text.split_once("---\n") {
         fs::write(folder.path().join("inner.rs"), inner).unwrap();
-        fs::write(folder.path().join("api.rs"), api).unwrap();
+        fs::write(folder.path().join("api.rs"), own).unwrap();
         run("rustc", "inner.rs --emit=metadata");
         run("rustdoc", &format!("inner.rs {json}"));
-        run("rustdoc", &format!("api.rs --extern=inner=libinner.rmeta {json}"));
+        run("rustdoc", &format!("{api} --extern=inner=libinner.rmeta {json}"));
     } else {
         fs::write(folder.path().join("api.rs"), text).unwrap();
-        run("rustdoc", &format!("api.rs {json}"));
+        run("rustdoc", &format!("{api} {json}"));
     }
-    let listing = list(&Crates::read(folder.path()).unwrap(), &["api"], released).unwrap();
+    let listing = list(&Crates::read(folder.path()).unwrap(), &[name], released).unwrap();
     assert_eq!(listing.to_string().parse::<Listing>().unwrap(), listing);
     listing
 }
@@ -288,4 +294,21 @@ fn a_removed_feature_is_a_break() {
 fn a_damaged_listing_is_refused() {
     assert_eq!("".parse::<Listing>().unwrap_err(), "the listing is empty");
     assert_eq!("fun f".parse::<Listing>().unwrap_err(), "`fun f` is not a line of a listing");
+}
+
+#[test]
+fn a_generated_module_may_give_a_type_an_alias() {
+    let released = "pub struct Log<C> { pub entries: Vec<((i64, i64), C)> }";
+    let released = listing_as("generated", released, &Listing::default());
+    let breaks_with = |ballot: &str| {
+        let today = format!(
+            "pub type Ballot = {ballot};
+             pub type Entry<Cmd = u8> = (Ballot, Cmd);
+             pub type Entries<Op = u8> = Vec<Entry<Op>>;
+             pub struct Log<C> {{ pub entries: Entries<C> }}"
+        );
+        breaks(&released, &listing_as("generated", &today, &released)).len()
+    };
+    assert_eq!(breaks_with("(i64, i64)"), 0);
+    assert_eq!(breaks_with("(i64, bool)"), 1);
 }

@@ -52,6 +52,8 @@ pub fn open_keys(rng: &mut Rng) -> String {
     let (key_type, key) = *one_of(&KEYS, rng);
     let content = one_of(&CONTENTS, rng);
     let map_type = format!("({key_type}, {}) Map", content.ty);
+    // In Rust, the body of this message may compete with a declared type for its name.
+    let output = one_of(&["shown", "entry", "post", "store"], rng);
     let mut lines = vec![
         "specification random".to_owned(),
         "parameter Item, same : Type * Item Deq".to_owned(),
@@ -63,7 +65,7 @@ pub fn open_keys(rng: &mut Rng) -> String {
         "type Ballot = {term : Int; log : Int List}".to_owned(),
         format!("type Store = {{entries : {map_type}; spare : Int}}"),
         format!("let alter (it : Item) : {key_type} = {key} ;;"),
-        format!("output shown : {map_type} * Bool"),
+        format!("output {output} : {{all : {map_type}; flag : Bool}}"),
     ];
     lines.extend((0..HANDLERS).map(|number| format!("input in{number} : Item * Item * Int")));
     let is_record = rng.below(4) > 0;
@@ -81,7 +83,7 @@ pub fn open_keys(rng: &mut Rng) -> String {
             lines.push(format!("    let s = {state} in"));
         }
         let flag = one_of(&["identical a b", "1 / (n - n / 3 * 3) > 0", "1 / (n / 4) > 0"], rng);
-        lines.push(format!("    (s, {{shown'send c ({map}, {flag})}})"));
+        lines.push(format!("    (s, {{{output}'send c {{all := {map}; flag := {flag}}}}})"));
     }
     let main = if rng.below(5) == 0 { "Once(in0'base) >> _ >> Server" } else { "Server" };
     lines.push(format!("  ;;\nmain {main}\n"));

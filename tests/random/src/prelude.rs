@@ -57,6 +57,18 @@ pub const PRELUDE: &[(&[&str], &str)] = &[
     ),
 ];
 
+/// Other spellings of some types and literals, whose names generated Rust keeps. They follow the
+/// prelude, and are not drawn as functions.
+pub const SYNONYMS: &[(&[&str], &str)] = &[
+    (&["Coordinates"], "type Coordinates = Int * Int"),
+    (&["Sequence"], "type Sequence = Int List"),
+    (&["Inventory"], "type Inventory = Item List"),
+    (&["cap"], "let cap = 100 ;;"),
+    (&["kilo"], "let kilo = 10 * 100 ;;"),
+    (&["saying"], "let saying = \"keep\" ;;"),
+    (&["tag"], "let tag = `t` ;;"),
+];
+
 /// The names in a text, and its other words.
 pub fn words(text: &str) -> impl Iterator<Item = &str> {
     let words = text.split(|sign: char| !sign.is_ascii_alphanumeric() && !"_'-".contains(sign));

@@ -24,9 +24,11 @@ const NUMBERED: &str = "Class f helper in more out seen v w";
 /// The other names that they declare.
 const DECLARED: &str = "Again Second Server \
     Ballot Entry Item Post Role Shape Shelf Stamp Store Tree Verdict Wide \
+    Coordinates Inventory Sequence \
     Denied Dot Follower Fork Granted Held Leader Leaf Learner Line Queued Sought Vacant \
     accepted entries epoch height items log other post promised spare term trail \
     act go shown c f item ls note p proof q ticket \
+    cap kilo saying tag \
     alter filled first heaviest prefix reversed-onto summary";
 
 /// The beginnings of the names that come with a constructor or an abstract type.

@@ -160,6 +160,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
                 }
                 None => rust,
             };
+            let rust = with_declared_names(rust, arguments.out.as_deref())?;
             deliver(&package::with_origin(module_of(&rust), &analysis), arguments.out.as_deref())
         }
         Emit::Python | Emit::PythonTagged | Emit::Typescript | Emit::Go => {
@@ -198,6 +199,21 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             announce(&compiled.program, confirmation.as_ref())
         }
     }
+}
+
+/// Lets declared types have their names, except in an existing module that has given them others.
+fn with_declared_names<'a>(rust: Rust<'a>, out: Option<&Path>) -> Outcome<Rust<'a>> {
+    // Reading a device or a pipe would wait for input.
+    let existing = match out.filter(|out| out.is_file()) {
+        Some(out) => std::fs::read(out)
+            .map_err(|error| environment(format!("cannot read `{}`: {error}", out.display())))?,
+        None => Vec::new(),
+    };
+    let rust = rust.with_declared_names(&String::from_utf8_lossy(&existing));
+    for warning in rust.name_warnings() {
+        writeln!(std::io::stderr(), "warning: {warning}").map_err(environment)?;
+    }
+    Ok(rust)
 }
 
 /// Prints the path of a program that is not found wrong. A wrong one is removed, so that no script

@@ -2,5 +2,6 @@
 
 mod confirmations;
 mod copies;
+mod names;
 mod projects;
 mod upgrades;

@@ -1,12 +1,15 @@
 //! The Rust back end: assembles the sections of a module.
 
 mod actions;
+mod aliases;
 mod alike;
 mod changes;
 mod choices;
 mod comparisons;
+mod constants;
 mod copies;
 mod data;
+mod displaced;
 mod docs;
 mod event;
 mod exprs;
@@ -61,6 +64,7 @@ use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 
 use copies::Copies;
+use displaced::Displaced;
 use docs::{docs, documentation, printable};
 use facts::Facts;
 use names::Names;
@@ -88,6 +92,8 @@ struct Context<'a> {
     has_revision_3: bool,
     /// Whether the optional passes have removed the code that lints would report.
     is_simplified: bool,
+    /// The declared types that have taken their names back.
+    reinstated: Vec<Displaced>,
     used: Used,
 }
 
@@ -96,6 +102,7 @@ struct Context<'a> {
 struct Used {
     site: Cell<bool>,
     aliases: RefCell<BTreeSet<Ident>>,
+    constants: RefCell<BTreeSet<usize>>,
     cryptographic_types: RefCell<BTreeSet<&'static str>>,
     copies: Copies,
 }
@@ -156,10 +163,37 @@ impl<'a> Rust<'a> {
             if refusal::refusals(&system).is_empty() { system } else { usual.system.clone() };
         let reach = usual.reach();
         let system = &validated::in_place(&validated::normalised(system, reach), reach);
-        let Context { facts, names, saves, storage, used, .. } =
-            Context::new(system, usual.sources, Some(usual));
+        let mut context = Context::new(system, usual.sources, Some(usual));
+        context.reinstate(usual.reinstated.clone());
+        let Context { facts, names, saves, storage, reinstated, used, .. } = context;
         let storage = usual.storage.as_ref().and(storage);
-        write(&Context { system, facts, names, saves, storage, used, ..*usual })
+        write(&Context { system, facts, names, saves, storage, reinstated, used, ..*usual })
+    }
+
+    /// Gives each declared type its name, also if the body of a message would take it first. But
+    /// programs know the names of an `existing` module, so they stay if it has such a body.
+    #[must_use]
+    pub fn with_declared_names(mut self, existing: &str) -> Self {
+        let mut displaced = self.usual.displaced();
+        displaced.retain(|Displaced { numbered, .. }| {
+            let words = Vec::from_iter(existing.split([' ', '<', '\n']));
+            let declares =
+                |pair: &[&str]| matches!(pair, ["struct" | "enum", name] if numbered == name);
+            !words.windows(2).any(declares)
+        });
+        self.usual.reinstate(displaced);
+        self
+    }
+
+    /// A sentence about each declared type that has not got its name.
+    pub fn name_warnings(&self) -> Vec<String> {
+        let warning = |Displaced { declared, own, numbered }| {
+            format!(
+                "the type `{declared}` is `{numbered}` in Rust, because `{own}` is a record or a \
+                 state without a declaration; declare that type with another name to free `{own}`"
+            )
+        };
+        self.usual.displaced().into_iter().map(warning).collect()
     }
 
     /// Leaves out the methods that store states, which the oldest runtime does not know.
@@ -261,7 +295,7 @@ impl<'a> Context<'a> {
         let storage = Storage::of(original, sources).for_variant(original, system);
         let usual = usual.map(|usual| &usual.facts);
         let facts = Facts::new(system, sources, &storage.carries, usual);
-        let names = Names::new(system, &facts, usual.unwrap_or(&facts));
+        let names = Names::new(system, &facts, original, usual.unwrap_or(&facts));
         let mut context = Self {
             system,
             sources,
@@ -275,6 +309,7 @@ impl<'a> Context<'a> {
             has_shorthands: true,
             has_revision_3: true,
             is_simplified: true,
+            reinstated: Vec::new(),
             used: Used::default(),
         };
         let machines = context.machines().into_iter();
@@ -359,7 +394,8 @@ impl<'a> Context<'a> {
         ];
         let given = [self.params(), self.data_types(), self.records()];
         let messages = [self.messages(), self.schema()];
-        let aliases = self.aliases();
+        let aliases = [self.aliases(), self.numbered_aliases()];
+        let constants = self.constants();
         let file = self.system.file.as_str();
         let site = self.used.site.get().then(|| {
             quote! {
@@ -374,7 +410,7 @@ impl<'a> Context<'a> {
         print::items(quote! {
             use evc_runtime::*;
 
-            #site #(#given)* #aliases #(#messages)* #(#sections)*
+            #site #constants #(#given)* #(#aliases)* #(#messages)* #(#sections)*
         })
     }
 

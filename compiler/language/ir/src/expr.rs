@@ -513,6 +513,17 @@ impl Expr {
 }
 
 impl Binary {
+    /// The result of an arithmetic operator, unless it faults.
+    pub fn calculate(self, a: i64, b: i64) -> Option<i64> {
+        match self {
+            Self::Add => a.checked_add(b),
+            Self::Subtract => a.checked_sub(b),
+            Self::Multiply => a.checked_mul(b),
+            Self::Divide => a.checked_div(b),
+            _ => None,
+        }
+    }
+
     /// Whether the operator can fault.
     pub fn may_fault(self) -> bool {
         matches!(self, Self::Add | Self::Subtract | Self::Multiply | Self::Divide)

@@ -28,6 +28,7 @@ pub mod in_place;
 pub mod locals;
 mod lookup;
 pub mod moves;
+mod named;
 pub mod place;
 pub mod processes;
 pub mod ranges;
@@ -47,6 +48,7 @@ pub mod visit;
 pub use expr::{
     Binary, Expr, ExprKind, Fold, FoldKind, Origin, Pat, Primitive, Reason, Shape, Sublist, Unary,
 };
+pub use named::{Alias, Constant};
 pub use system::{
     Action, Carry, Definition, DefinitionKind, Direction, Edit, Function, FunctionId, Group,
     GroupId, Header, InPlace, Local, LocalId, Machine, MachineId, Message, MessageId, Param,

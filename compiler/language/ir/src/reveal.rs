@@ -43,6 +43,7 @@ pub fn reveal(system: &mut System) {
         types.reveal(&mut ty);
         system.records.entry(ty).or_insert(name);
     }
+    system.aliases.iter_mut().for_each(|alias| types.reveal(&mut alias.ty));
     system.params.iter_mut().for_each(|param| types.reveal(&mut param.ty));
     for message in &mut system.messages {
         types.reveal(&mut message.ty);

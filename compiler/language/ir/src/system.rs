@@ -9,6 +9,7 @@ use crate::expr::{Expr, ExprKind, Pat, Primitive, Shape};
 pub use crate::ids::{
     FunctionId, GroupId, LocalId, MachineId, MessageId, ParamId, ProcedureId, VarId,
 };
+use crate::named::{Alias, Constant};
 use crate::place::{Place, Selector};
 use crate::ty::Ty;
 
@@ -46,6 +47,10 @@ pub struct System {
     pub types: Vec<TypeDef>,
     /// The names that declarations give to record types. Two types may have the same name.
     pub records: BTreeMap<Ty, SmolStr>,
+    /// The abbreviations of types, whose names generated code keeps.
+    pub aliases: Vec<Alias>,
+    /// The constants that have become literals, whose names generated code keeps.
+    pub constants: Vec<Constant>,
     /// The parameters, in order of declaration.
     pub params: Vec<Param>,
     /// The messages, in order of declaration.

@@ -98,6 +98,16 @@ impl Ty {
         }
     }
 
+    /// Whether both are clones of one type with parts. Unlike equality, this tells the `Ballot` of
+    /// a text from its other pairs of integers.
+    pub fn is_copy_of(&self, other: &Self) -> bool {
+        let shares_parts = match (self.parts().first(), other.parts().first()) {
+            (Some(own), Some(theirs)) => std::ptr::eq(*own, *theirs),
+            _ => false,
+        };
+        shares_parts && self == other
+    }
+
     /// The direct parts of the type.
     pub fn parts(&self) -> Vec<&Ty> {
         match self {

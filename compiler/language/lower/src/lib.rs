@@ -302,6 +302,8 @@ struct Lowering<'a> {
     passes: Passes,
     diagnostics: Vec<Diagnostic>,
     types: Types,
+    /// The definitions whose values have turned out to be literals.
+    named_constants: Vec<ir::Constant>,
     functions: Functions,
     classes: Classes<'a>,
     /// The names of functions, reserved when their construction begins.
@@ -349,7 +351,8 @@ impl<'a> Lowering<'a> {
             kept: &[],
             passes: *passes,
             diagnostics: Vec::new(),
-            types: Types::default(),
+            types: Types::new(hir),
+            named_constants: Vec::new(),
             functions: Functions::default(),
             classes: Classes::default(),
             names: BTreeSet::new(),
@@ -402,11 +405,15 @@ impl<'a> Lowering<'a> {
         // A class that is only observed takes over no state.
         let carries = if self.observed.is_empty() { self.carries()? } else { Vec::new() };
         let machines = std::mem::take(&mut self.machines);
+        let records = std::mem::take(&mut self.types.records);
+        let aliases = self.aliases();
         Ok(System {
             name,
             file: file.into(),
             types: std::mem::take(&mut self.types.defs),
-            records: std::mem::take(&mut self.types.records),
+            records,
+            aliases,
+            constants: std::mem::take(&mut self.named_constants),
             params,
             messages,
             functions: self.functions.take(),

@@ -16,6 +16,7 @@ impl Writer<'_> {
             return self.large_integer();
         }
         match self.one_of(&[0, 0, 1, 1, 2, 3, 5, -1_i64, 100]) {
+            100 => "cap".to_owned(),
             number @ 0.. => number.to_string(),
             number => self.negative(number.unsigned_abs()),
         }
@@ -45,7 +46,7 @@ impl Writer<'_> {
     /// One operation on some of the operands, or on one of them and a literal.
     fn arithmetic(&mut self, operands: &[String]) -> String {
         let left = self.one_of(operands);
-        let small = self.one_of(&["1", "2", "2", "4", "7", "1000"]);
+        let small = self.one_of(&["1", "2", "2", "4", "7", "kilo"]);
         match self.below(12) {
             0 => format!("(~({left}))"),
             1..=4 => format!("({left} {} {small})", self.one_of(&["+", "-", "*", "*", "/"])),

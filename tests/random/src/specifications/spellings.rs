@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use evc_runtime::text::RESERVED;
 
 use super::{Old, Spelling, Writer};
-use crate::prelude::{PRELUDE, words};
+use crate::prelude::{PRELUDE, SYNONYMS, words};
 use crate::signatures::SIGNATURES;
 use crate::types::Ty;
 
@@ -112,7 +112,7 @@ impl Writer<'_> {
     pub fn with_head(&self, declarations: &str) -> String {
         let mut used: BTreeSet<&str> = words(declarations).collect();
         let mut prelude = String::new();
-        for (names, declaration) in PRELUDE.iter().rev() {
+        for (names, declaration) in PRELUDE.iter().chain(SYNONYMS).rev() {
             if names.iter().any(|name| used.contains(name)) {
                 used.extend(words(declaration));
                 prelude = format!("{declaration}\n{prelude}");

@@ -32,6 +32,8 @@ fn system_with(types: Vec<TypeDef>) -> System {
         root: MachineId(0),
         carries: Vec::new(),
         firsts: Vec::new(),
+        aliases: Vec::new(),
+        constants: Vec::new(),
         definitions: Vec::new(),
         version: 0,
     }

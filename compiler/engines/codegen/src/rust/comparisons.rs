@@ -134,10 +134,7 @@ impl Scope<'_> {
             });
         }
         let literal = match &literal.kind {
-            ExprKind::Str(text) => {
-                let text = text.as_str();
-                quote!(#text)
-            }
+            ExprKind::Str(text) => self.context.text(literal, text),
             ExprKind::List(parts) => {
                 let parts = parts.iter().map(|part| self.value(part));
                 quote!([#(#parts),*])

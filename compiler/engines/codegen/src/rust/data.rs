@@ -12,41 +12,9 @@ use super::scope::Scope;
 use super::{Context, docs, literals, options, types};
 
 impl Context<'_> {
-    /// The alias for a type: the name of the abstract type that it represents. Small types have no
-    /// alias, because a pair of integers may mean anything. A type that represents several abstract
-    /// types has no alias either.
-    pub(super) fn alias(&self, ty: &Ty) -> Option<&Ident> {
-        let tells = types::leaves(ty) > 2 && !types::is_generic(self.system, ty);
-        let types = self.system.types.iter().zip(&self.names.data).filter(|_| tells);
-        let is_alias =
-            |kind: &TypeKind| matches!(kind, TypeKind::Abstract(aliased) if aliased == ty);
-        let mut named = types.filter(|(def, _)| is_alias(&def.kind)).map(|(_, (name, _))| name);
-        named.next().filter(|_| named.next().is_none())
-    }
-
-    /// The type aliases that the code generated so far uses.
-    pub(super) fn aliases(&self) -> TokenStream {
-        let types = self.system.types.iter().filter_map(|def| match &def.kind {
-            TypeKind::Abstract(ty) => Some((self.alias(ty)?, &def.name, ty)),
-            _ => None,
-        });
-        let mut aliases = TokenStream::new();
-        // An alias may refer to earlier aliases.
-        for (name, declared, ty) in types.collect::<Vec<_>>().into_iter().rev() {
-            if self.used.aliases.borrow().contains(name) {
-                let doc = docs([format!("The type `{declared}`.").as_str()]);
-                let ty = self.written(ty);
-                aliases = quote!(#doc pub type #name = #ty; #aliases);
-            }
-        }
-        aliases
-    }
-
     /// The Rust type for a type.
     pub(super) fn ty(&self, ty: &Ty) -> TokenStream {
-        let Some(name) = self.alias(ty) else { return self.written(ty) };
-        self.used.aliases.borrow_mut().insert(name.clone());
-        quote!(#name)
+        self.alias(ty).unwrap_or_else(|| self.written(ty))
     }
 
     /// The type of messages.
@@ -79,7 +47,7 @@ impl Context<'_> {
     }
 
     /// The Rust type without an alias for the type itself.
-    fn written(&self, ty: &Ty) -> TokenStream {
+    pub(super) fn written(&self, ty: &Ty) -> TokenStream {
         let parts = || ty.parts().into_iter().map(|part| self.ty(part));
         let of = |name: TokenStream| {
             let parts = parts();

@@ -452,6 +452,7 @@ impl<'a> Scope<'a> {
         match &expr.kind {
             ExprKind::Unit => tight(quote!(())),
             ExprKind::Bool(value) => tight(quote!(#value)),
+            ExprKind::Int(_) if let Some(name) = self.context.constant(expr) => tight(name),
             ExprKind::Int(i64::MIN) => tight(quote!(i64::MIN)),
             ExprKind::Int(value) => {
                 let size = value.unsigned_abs() as i64;
@@ -466,11 +467,11 @@ impl<'a> Scope<'a> {
                 tight(quote!(Real::new(#text)))
             }
             ExprKind::Str(text) => {
-                let text = text.as_str();
+                let text = self.context.text(expr, text);
                 tight(quote!(#text.to_owned()))
             }
             ExprKind::Tok(text) => {
-                let text = text.as_str();
+                let text = self.context.text(expr, text);
                 tight(quote!(Tok::new(#text)))
             }
             ExprKind::Tuple(parts) if expr.ty.fields().is_some() => {

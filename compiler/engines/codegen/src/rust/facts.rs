@@ -68,6 +68,8 @@ pub struct Facts {
     keys: BTreeSet<SmolStr>,
     /// The record types that are needed, each with whether a configuration sets values of it.
     records: BTreeMap<Ty, bool>,
+    /// The types of abbreviations that are needed.
+    aliased: BTreeSet<Ty>,
 }
 
 impl Facts {
@@ -95,6 +97,7 @@ impl Facts {
             given: BTreeSet::new(),
             keys: BTreeSet::new(),
             records: BTreeMap::new(),
+            aliased: BTreeSet::new(),
         };
         let recursion = Recursion::of(&system.functions);
         for (index, function) in system.functions.iter().enumerate() {
@@ -262,6 +265,9 @@ impl Facts {
         for (ty, is_given) in needed.chain(system.params.iter().map(|param| (&param.ty, true))) {
             system.any_type(ty, &mut |part| {
                 self.records.extend(part.fields().map(|_| (part.clone(), is_given)));
+                if system.aliases.iter().any(|alias| alias.ty == *part) {
+                    self.aliased.insert(part.clone());
+                }
                 false
             });
         }
@@ -291,6 +297,11 @@ impl Facts {
     /// The record types that are needed.
     pub fn records(&self) -> impl Iterator<Item = &Ty> {
         self.records.keys()
+    }
+
+    /// Whether the type of an abbreviation is needed.
+    pub fn has_aliased_type(&self, ty: &Ty) -> bool {
+        self.aliased.contains(ty)
     }
 
     /// Whether a configuration sets values of a record type.

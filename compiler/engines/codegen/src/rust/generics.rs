@@ -22,6 +22,12 @@ impl Generics<'_> {
         (!names.is_empty()).then(|| quote!(<#(#names: Datum = Value),*>))
     }
 
+    /// The parameters of a type alias, which has no bounds.
+    pub fn of_alias(&self) -> Option<TokenStream> {
+        let names = &self.0;
+        (!names.is_empty()).then(|| quote!(<#(#names = Value),*>))
+    }
+
     /// The parameters of an `impl` or a function.
     pub fn bounded(&self) -> Option<TokenStream> {
         let names = &self.0;

@@ -27,7 +27,8 @@ pub fn allow_on_items(lints: &str, file: &mut File) {
     let allowance: syn::Meta = syn::parse_str(&allowance(lints)).expect("it is an attribute");
     let attribute: Attribute = parse_quote!(#[#allowance]);
     for item in &mut file.items {
-        if let Item::Enum(syn::ItemEnum { attrs, .. })
+        if let Item::Const(syn::ItemConst { attrs, .. })
+        | Item::Enum(syn::ItemEnum { attrs, .. })
         | Item::Fn(syn::ItemFn { attrs, .. })
         | Item::Impl(syn::ItemImpl { attrs, .. })
         | Item::Struct(syn::ItemStruct { attrs, .. })

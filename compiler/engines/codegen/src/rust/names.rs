@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::simplify::ANONYMOUS;
 use evc_ir::{
-    DefinitionKind, ExprKind, Function, FunctionId, Machine, MachineId, Param, ProcedureId,
+    Alias, DefinitionKind, ExprKind, Function, FunctionId, Machine, MachineId, Param, ProcedureId,
     StateVar, System, Trigger, Ty, TypeKind, visit,
 };
 use proc_macro2::{Ident, Span};
@@ -135,6 +135,10 @@ pub struct Names {
     pub data: Vec<(Ident, Vec<Ident>)>,
     /// For each record type, a struct.
     pub records: BTreeMap<Ty, RecordNames>,
+    /// For each abbreviation that is needed, a type alias.
+    pub aliases: Vec<AliasName>,
+    /// For each constant, an item.
+    pub constants: Vec<Ident>,
     /// The functions.
     pub functions: Vec<Ident>,
     /// The procedures that are used.
@@ -151,6 +155,16 @@ pub struct Names {
     pub spec: Ident,
     /// The type that has the procedures as methods.
     pub event: Ident,
+    /// The names of all types.
+    pub types: Set,
+}
+
+/// The Rust name of an abbreviation.
+pub struct AliasName {
+    pub alias: Alias,
+    pub name: Ident,
+    /// The text has written this name where a type is a copy of one of these.
+    pub copies: Vec<Ty>,
 }
 
 /// The Rust names of a record type.
@@ -210,8 +224,9 @@ pub struct MachineNames {
 }
 
 impl Names {
-    /// Names the items of a system. The records of `usual` come first, because programs know them.
-    pub fn new<'s>(system: &'s System, facts: &Facts, usual: &Facts) -> Self {
+    /// Names the items of a system, which is a variant of `original`. The records of that one,
+    /// whose facts are `usual`, come first, because programs know them.
+    pub fn new<'s>(system: &'s System, facts: &Facts, original: &System, usual: &Facts) -> Self {
         let mut params = Set::new(&[]);
         let mut variants = Set::new(&["Boot", "Foreign", "Self", "Signed"]);
         let mut members = Set::new(TAKEN_MEMBERS);
@@ -288,6 +303,12 @@ impl Names {
                 *name = types.camel(&format!("{}_type", def.name));
             }
         }
+        // Aliases come after all public types, whose names are older.
+        let hides_set = types.taken.contains("Set");
+        types.take(["Set".to_owned()]);
+        let aliases = name_aliases(original, usual, system, &mut types);
+        let mut constants = Set::default();
+        let constants = system.constants.iter().map(|it| constants.upper(&it.name)).collect();
         let undo = types.camel_or("Undo", "UndoLog");
         let old_entries = types.camel("OldEntries");
         Self {
@@ -297,14 +318,17 @@ impl Names {
             merged: BTreeMap::new(),
             data,
             records,
+            aliases,
+            constants,
             functions,
             procedures,
             machines,
             undo,
             old_entries,
-            hides_set: types.taken.contains("Set"),
+            hides_set,
             spec: types.camel_or("Spec", "Functions"),
             event: types.camel_or("Event", "Context"),
+            types,
         }
     }
 
@@ -319,6 +343,29 @@ impl Names {
         names.take(taken.iter().map(|name| (*name).to_owned()));
         names
     }
+}
+
+/// Names the abbreviations whose types occur in the system `usual`. A record or a declared type has
+/// a name already. `system` is the variant of `usual` whose code is generated.
+fn name_aliases(usual: &System, facts: &Facts, system: &System, types: &mut Set) -> Vec<AliasName> {
+    let mut named: Vec<AliasName> = Vec::new();
+    for alias in &usual.aliases {
+        // A text that is included twice declares its abbreviations twice.
+        let is_same = |other: &Alias| other.name == alias.name && other.ty == alias.ty;
+        if matches!(alias.ty, Ty::Record(..) | Ty::Named(_))
+            || !facts.has_aliased_type(&alias.ty)
+            || named.iter().any(|other| is_same(&other.alias))
+        {
+            continue;
+        }
+        let all = usual.aliases.iter().chain(&system.aliases);
+        named.push(AliasName {
+            alias: alias.clone(),
+            name: types.camel_or(&alias.name, &format!("{}_type", alias.name)),
+            copies: all.filter(|other| is_same(other)).map(|other| other.ty.clone()).collect(),
+        });
+    }
+    named
 }
 
 /// The names that the constructor of a machine may use itself. There, its variables are locals and
@@ -430,6 +477,11 @@ impl Set {
         let words = words(name);
         let text = words.join("_");
         self.claim(text)
+    }
+
+    /// A unique name of a constant.
+    fn upper(&mut self, name: &str) -> Ident {
+        self.claim(words(name).join("_").to_uppercase())
     }
 
     /// A unique name of a method that changes its receiver. By convention, the names of such

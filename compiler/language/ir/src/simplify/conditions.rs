@@ -169,13 +169,7 @@ fn joined(bag: &Expr) -> Option<(Expr, Expr)> {
 /// The result of a calculation with literals, unless it faults.
 fn calculated(op: Binary, a: &Expr, b: &Expr) -> Option<i64> {
     let (ExprKind::Int(a), ExprKind::Int(b)) = (&a.kind, &b.kind) else { return None };
-    match op {
-        Binary::Add => a.checked_add(*b),
-        Binary::Subtract => a.checked_sub(*b),
-        Binary::Multiply => a.checked_mul(*b),
-        Binary::Divide => a.checked_div(*b),
-        _ => None,
-    }
+    op.calculate(*a, *b)
 }
 
 /// Whether two collections are literals of different lengths.

@@ -499,6 +499,8 @@ impl<'a> Lowering<'a> {
         match env.local(id).cloned() {
             // If reading a variable faults, the fault belongs to the place of the read.
             Some(Bound::Value(Value::Dynamic(expr))) if expr.is_atomic() => {
+                // A constant cannot fault, and is recognised by its own place.
+                let span = if self.is_named_constant(&expr) { expr.span } else { span };
                 Ok(Value::Dynamic(Expr { span, origin: ir::Origin::Derived, ..expr }))
             }
             Some(Bound::Value(value)) => {
@@ -570,10 +572,31 @@ impl<'a> Lowering<'a> {
         {
             return self.operate(&constant, args, def.span, out);
         }
-        match self.is_called(id, &inside) {
-            true => self.function(&def.body, &inside, named, Some(id), def.span),
-            false => self.eval(&def.body, &inside, out),
+        if self.is_called(id, &inside) {
+            return self.function(&def.body, &inside, named, Some(id), def.span);
         }
+        let value = self.eval(&def.body, &inside, out)?;
+        if let Value::Dynamic(result) = &value
+            && !is_library
+        {
+            self.name_constant(def, result);
+        }
+        Ok(value)
+    }
+
+    /// Records the name of a definition if its own text gives a literal.
+    fn name_constant(&mut self, def: &hir::Def, value: &Expr) {
+        if let Some(value) = ir::Constant::literal(value)
+            && def.body.span.contains(value.span)
+            && !self.is_named_constant(&value)
+        {
+            let name = def.declared_name().into();
+            self.named_constants.push(ir::Constant { name, value, doc: def.doc.clone() });
+        }
+    }
+
+    fn is_named_constant(&self, expr: &Expr) -> bool {
+        self.named_constants.iter().any(|constant| constant.is(expr))
     }
 
     /// An environment in which the generic types of a definition are instantiated for a use. A

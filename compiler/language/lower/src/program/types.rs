@@ -6,7 +6,7 @@ use std::sync::Arc;
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{self as hir, ExprKind, LibraryType, TypeDefId, TypeDefKind};
-use evc_ir::{FunctionId, Ty, TypeDef, TypeKind};
+use evc_ir::{Alias, FunctionId, Ty, TypeDef, TypeKind};
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::Lowering;
@@ -30,11 +30,20 @@ pub(crate) struct Types {
     /// The closed types of the records without generic types. The type of a large state occurs in
     /// most expressions.
     ground_records: BTreeMap<TyId, Ty>,
+    /// The types that abbreviations stand for, each with its closed type once that is known. All
+    /// uses get copies of it, by which generated code recognises them.
+    abbreviated: BTreeMap<TyId, Option<Ty>>,
     /// The number of times that a conversion has met a generic type.
     generics_met: u64,
 }
 
 impl Types {
+    pub fn new(hir: &hir::Hir) -> Self {
+        let ground = hir.abbreviations.iter().filter(|it| it.scheme.generics.is_empty());
+        let abbreviated = ground.map(|it| (hir.types.shallow(it.scheme.ty), None)).collect();
+        Self { abbreviated, ..Self::default() }
+    }
+
     /// A unique name for a declared type: its own, with a number if that is taken.
     fn name(&mut self, id: TypeDefId, stem: &SmolStr) -> SmolStr {
         let taken = |name: &SmolStr| self.defs.iter().any(|def| def.name == *name);
@@ -128,8 +137,45 @@ impl<'a> Lowering<'a> {
                 }
                 record
             }
-            View::Con(con, args) => self.constructor(con, args, env),
+            View::Con(con, []) => self.constructor(con, &[], env),
+            View::Con(con, args) => {
+                let node = hir.types.shallow(ty);
+                match self.types.abbreviated.get(&node) {
+                    None => self.constructor(con, args, env),
+                    Some(Some(known)) => known.clone(),
+                    Some(None) => {
+                        let closed = self.constructor(con, args, env);
+                        self.types.abbreviated.insert(node, Some(closed.clone()));
+                        closed
+                    }
+                }
+            }
         }
+    }
+
+    /// The abbreviations whose types the system can have. Any other one would add its declared
+    /// types to the system.
+    pub(crate) fn aliases(&mut self) -> Vec<Alias> {
+        let hir = self.hir;
+        let mut aliases = Vec::new();
+        for hir::Abbreviation { name, scheme, doc, span, .. } in &hir.abbreviations {
+            let is_foreign = |view: View<'_>| match view {
+                View::Con(Con::Named(id, _), _) => {
+                    let is_library =
+                        matches!(hir[*id].kind, TypeDefKind::Constant { library: Some(_), .. });
+                    !is_library && !self.types.names.contains_key(id)
+                }
+                View::Con(con, _) => {
+                    matches!(con, Con::MapSig | Con::SetSig | Con::Class | Con::Prop | Con::Type)
+                }
+                _ => true,
+            };
+            if !hir.types.any(scheme.ty, &is_foreign) {
+                let ty = self.ty(scheme.ty, &Env::default());
+                aliases.push(Alias { name: name.clone(), ty, doc: doc.clone(), span: *span });
+            }
+        }
+        aliases
     }
 
     /// Names the closed type of a record after the first declaration of this type or, if there is

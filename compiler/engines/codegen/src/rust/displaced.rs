@@ -1,0 +1,93 @@
+//! Declared types whose names have gone to types without a declaration.
+//!
+//! With `type Move` and `input move : {…}`, the body of the message may be named first. It is then
+//! `Move`, and the declared type is `Move2`. Programs know these names, so they stay, unless the
+//! caller knows that the module is new.
+
+use evc_ir::TypeKind;
+use proc_macro2::{Ident, TokenStream};
+use quote::quote;
+use smol_str::SmolStr;
+
+use super::names::Set;
+use super::{Context, docs};
+
+/// A declared type that has not got its name.
+#[derive(Clone)]
+pub struct Displaced {
+    /// Its name in the text.
+    pub declared: SmolStr,
+    /// The Rust form of its name, which the other type has.
+    pub own: Ident,
+    /// The name that it has got instead.
+    pub numbered: Ident,
+}
+
+impl Context<'_> {
+    /// The displaced types of the usual system.
+    pub(super) fn displaced(&self) -> Vec<Displaced> {
+        let mut declared = Vec::new();
+        let mut undeclared = Vec::new();
+        for (ty, names) in &self.names.records {
+            let name = self.system.records.get(ty);
+            let mut aliases = self.system.aliases.iter();
+            match aliases.find(|alias| alias.ty == *ty && Some(&alias.name) == name) {
+                Some(alias) => declared.push((&alias.name, &names.ty)),
+                None => undeclared.push(&names.ty),
+            }
+        }
+        for (def, (name, _)) in self.system.types.iter().zip(&self.names.data) {
+            if matches!(def.kind, TypeKind::Data(_)) && self.facts.needs_type(&def.name) {
+                declared.push((&def.name, name));
+            }
+        }
+        let root = self.root();
+        let states = root.vars().filter(|(id, _)| root.has_own_struct(*id));
+        undeclared.extend(states.filter_map(|(id, _)| root.names.structs.get(id.index())));
+        let mut displaced = Vec::new();
+        for (name, numbered) in declared {
+            let own = Set::default().camel(name);
+            // Of two declared types with that name, only one can get it.
+            if let Some(at) = undeclared.iter().position(|other| **other == own) {
+                undeclared.remove(at);
+                displaced.push(Displaced {
+                    declared: name.clone(),
+                    own,
+                    numbered: numbered.clone(),
+                });
+            }
+        }
+        displaced
+    }
+
+    /// Gives displaced types their own names. No other name changes, except those that they take.
+    pub(super) fn reinstate(&mut self, displaced: Vec<Displaced>) {
+        let names = &mut self.names;
+        for Displaced { own, numbered, .. } in &displaced {
+            let records = names.records.values_mut().map(|record| (&mut record.ty, "body"));
+            let data = names.data.iter_mut().map(|(name, _)| (name, "type"));
+            let states = names.machines.iter_mut().flat_map(|machine| &mut machine.structs);
+            let mut spare = None;
+            for (name, suffix) in records.chain(data).chain(states.map(|name| (name, "state"))) {
+                if name == own {
+                    let claim = || names.types.camel(&format!("{own}_{suffix}"));
+                    name.clone_from(spare.get_or_insert_with(claim));
+                } else if name == numbered {
+                    name.clone_from(own);
+                }
+            }
+        }
+        self.reinstated = displaced;
+    }
+
+    /// The aliases by which the reinstated types still have their names with numbers.
+    pub(super) fn numbered_aliases(&self) -> TokenStream {
+        let mut aliases = TokenStream::new();
+        for Displaced { own, numbered, .. } in &self.reinstated {
+            let doc =
+                docs([format!("The name of [`{own}`] in a build script or a macro.").as_str()]);
+            aliases.extend(quote!(#doc #[allow(unused_imports)] pub use self::#own as #numbered;));
+        }
+        aliases
+    }
+}
