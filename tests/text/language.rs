@@ -165,9 +165,12 @@ fn every_finding_names_a_fix_and_begins_with_a_small_letter() {
 
 /// The codes that no text of the corpus can have: of texts larger than memory, of constructs that
 /// cannot be compiled, of which there are none, of programs that are to be run, of what only
-/// lowering finds, and of upgrades.
+/// lowering finds, of upgrades, and of Rust files. The tests of `evc explain` check the last ones.
 const OUTSIDE: &[Code] = &[
     codes::FILE_TOO_LARGE,
+    codes::MALFORMED_RUST,
+    codes::NOT_ONE_SPECIFICATION,
+    codes::BAD_MACRO_CALL,
     codes::NOT_YET,
     codes::NO_MAIN,
     codes::CANNOT_RUN,
