@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use evc_driver::render::{Format, render};
 use evc_driver::{Analysis, Disk};
-use proc_macro2::{TokenStream, TokenTree};
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
 use crate::rustc;
 
@@ -45,6 +45,10 @@ fn expansion(name: &str, text: &str) -> String {
 /// Joins tokens. A string counts by its value, because rustc prints documentation in two ways.
 fn flatten(tokens: TokenStream) -> String {
     let text = |tree| match tree {
+        // rustc prints a comma behind the last field only if the fields take several lines.
+        TokenTree::Group(group) if group.delimiter() == Delimiter::Brace => {
+            format!("Brace<{}>", flatten(group.stream()).trim_end_matches(','))
+        }
         TokenTree::Group(group) => format!("{:?}<{}>", group.delimiter(), flatten(group.stream())),
         TokenTree::Literal(literal) => match syn::Lit::new(literal.clone()) {
             syn::Lit::Str(string) => format!("{:?}", string.value()),
