@@ -14,6 +14,9 @@ use crate::rust::syntax;
 /// The templates of `evc new`, whose tests run in the projects of users.
 const TEMPLATES: &str = "compiler/cli/project/";
 
+/// A test that needs evc on the PATH. The tests of the command compile and run it.
+const NEEDS_COMMAND: &str = "examples/lock/tests/claims.rs";
+
 /// The words behind a fence with which rustdoc still compiles the block.
 const COMPILED: &[&str] = &["", "rust", "no_run", "should_panic", "compile_fail"];
 
@@ -113,7 +116,7 @@ fn skipped(targets: &[Target], texts: &[Text]) -> Vec<String> {
 fn no_test_is_skipped() {
     let targets: Vec<Target> = packages().into_iter().flat_map(|package| package.targets).collect();
     let mut files = rust_files();
-    files.retain(|file| !file.path.starts_with(TEMPLATES));
+    files.retain(|file| !file.path.starts_with(TEMPLATES) && file.path != NEEDS_COMMAND);
     assert_eq!(skipped(&targets, &files), [""; 0]);
 }
 
