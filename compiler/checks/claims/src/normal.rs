@@ -209,7 +209,7 @@ impl<'a> Translation<'a> {
                 return Ok(self.formulas.literal(Atom::Before { first, second, here }, truth));
             }
             // The name of the relation tells which values of a variable matter.
-            _ if Containment::of(self.hir, expr).is_some() => {
+            _ if Containment::of(&self.formulas.reference, expr).is_some() => {
                 return self.holds(&resolved(expr, scope), truth);
             }
             _ if is_linearizable(self.hir, head) => {

@@ -3,6 +3,7 @@
 
 mod arguments;
 pub mod campaign;
+mod equations;
 mod histories;
 mod logs;
 mod proofs;

@@ -65,7 +65,7 @@ impl Reference {
                     self.asked(*decider, a, b, span)
                 }
                 (TypeDefKind::Data(all), _, Meaning::Data(name, a), Meaning::Data(other, b))
-                    if self.mentions(ty, &|id| self.has_decider(id), None) =>
+                    if !self.is_compared_by_structure(ty) =>
                 {
                     let constructor = all.iter().find(|it| it.name == name.as_str());
                     let content = constructor.ok_or_else(|| self.ill_typed(span))?.ty;
@@ -91,6 +91,13 @@ impl Reference {
             },
             _ => self.alike(a, b, span),
         }
+    }
+
+    /// Whether two values of a type are equal exactly if their structures are. Only the decider of
+    /// a type parameter can make a difference, also inside a data type. If the answer is yes, an
+    /// equation such as `s.role = Leader t` can be solved for `t`.
+    pub fn is_compared_by_structure(&self, ty: TyId) -> bool {
+        !self.mentions(ty, &|id| self.has_decider(id), None)
     }
 
     fn has_decider(&self, id: TypeDefId) -> bool {

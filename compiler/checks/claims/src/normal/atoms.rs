@@ -1,7 +1,7 @@
 //! Translates values, equations and observations.
 
 use evc_hir::scope::{Scope, reduced, resolved};
-use evc_hir::ty::{Con, View};
+use evc_hir::ty::Con;
 use evc_hir::{Builtin, Expr, ExprKind, Hir, LocalId, ParamId, Selection};
 use evc_reference::constructor::{Constructor, Instruction};
 use evc_reference::datum::{Datum, NoDatum};
@@ -114,9 +114,8 @@ impl Translation<'_> {
             let same = Atom::Same(self.event(a, &Scope::new())?, self.event(b, &Scope::new())?);
             return Ok(Some(self.formulas.literal(same, truth)));
         }
-        // The equality of a declared type may differ from that of structures.
-        let is_declared = |view: View<'_>| matches!(view, View::Con(Con::Named(..), _));
-        if [a, b].iter().any(|side| self.hir.types.any(side.ty, &is_declared)) {
+        let reference = &self.formulas.reference;
+        if ![a, b].iter().all(|side| reference.is_compared_by_structure(side.ty)) {
             return Ok(None);
         }
         Ok(Some(match (self.term(a)?, self.term(b)?) {

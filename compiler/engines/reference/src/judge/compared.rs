@@ -162,12 +162,9 @@ impl Judge<'_> {
     /// Adds the value of one side of an equation.
     fn collect_side(&mut self, side: &Expr, found: &mut Comparisons<'_>) -> Option<()> {
         let reference = self.reference;
-        let types = &reference.program.hir.types;
-        // The equality of a declared type may differ from that of structures.
-        let is_declared = |view: View<'_>| matches!(view, View::Con(Con::Named(..), _));
         if found.count(side) > 0 {
             let is_variable = matches!(side.kind, ExprKind::Local(..));
-            return (is_variable && !types.any(side.ty, &is_declared)).then_some(());
+            return (is_variable && reference.is_compared_by_structure(side.ty)).then_some(());
         }
         if found.is_known(side) {
             found.values.add(reference, &reference.eval(side, found.env).ok()?, side.ty);

@@ -57,14 +57,15 @@ impl<'e> Order<'e> {
 
 impl<'e> Containment<'e> {
     /// The relation that an expression applies, if it is one of these.
-    pub fn of(hir: &Hir, expr: &'e Expr) -> Option<Self> {
+    pub fn of(reference: &Reference, expr: &'e Expr) -> Option<Self> {
         let (head, args) = expr.spine();
         let ExprKind::Global(id, _) = head.kind else { return None };
         let is_structural = |decider: &Expr, part: &Expr| {
-            matches!(decider.kind, ExprKind::Builtin(Builtin::Decider)) && !is_declared(hir, part)
+            matches!(decider.kind, ExprKind::Builtin(Builtin::Decider))
+                && reference.is_compared_by_structure(part.ty)
         };
         let of = |kind, part, whole| Some(Self { kind, part, whole });
-        match (library_name(hir, id)?, &args[..]) {
+        match (library_name(reference.hir(), id)?, &args[..]) {
             ("l_member", &[part, whole, _])
             | ("bag-member", &[_, part, whole])
             | ("int-list-member", &[part, whole]) => of(Contained::Element, part, whole),
@@ -111,7 +112,7 @@ impl Judge<'_> {
                 self.keys(lookup, query, env)
             }
             _ if let Some(order) = Order::of(expr, truth) => self.ordered(&order, query, env),
-            _ if truth => self.contained(&Containment::of(self.reference.hir(), expr)?, query, env),
+            _ if truth => self.contained(&Containment::of(self.reference, expr)?, query, env),
             _ => None,
         }
     }
@@ -119,8 +120,7 @@ impl Judge<'_> {
     /// The values of the variable in `side` for which it equals `other`.
     fn equated(&mut self, side: &Expr, other: &Expr, query: &Query, env: &Env) -> Option<Extent> {
         let hir = self.reference.hir();
-        // The equality of a declared type may differ from that of structures.
-        if !is_declared(hir, side)
+        if self.reference.is_compared_by_structure(side.ty)
             && let Some(steps) = self.reference.path(side, query.variable)
         {
             let known = self.known_value(other, query, env)?;
@@ -278,11 +278,6 @@ fn sub_bags(elements: &[Meaning]) -> Option<Vec<Meaning>> {
 /// The name of a definition of the library.
 fn library_name(hir: &Hir, id: DefId) -> Option<&str> {
     ((id.0 as usize) < hir.library).then(|| hir[id].name.as_str())
-}
-
-/// Whether the type of an expression contains a declared type.
-fn is_declared(hir: &Hir, expr: &Expr) -> bool {
-    hir.types.any(expr.ty, &|view| matches!(view, View::Con(Con::Named(..), _)))
 }
 
 /// Whether the type of an expression is `T + Unit`.

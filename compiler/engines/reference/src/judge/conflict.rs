@@ -139,8 +139,7 @@ impl Sides<'_> {
         let types = &self.reference.program.hir.types;
         let is_ordered = match comparison {
             Comparison::Equal | Comparison::Unequal => {
-                // The equality of a declared type may differ from that of structures.
-                !types.any(a.ty, &|view: View<'_>| matches!(view, View::Con(Con::Named(..), _)))
+                self.reference.is_compared_by_structure(a.ty)
             }
             _ => matches!(types.view(a.ty), View::Con(Con::Int | Con::Nat, _)),
         };
