@@ -130,7 +130,7 @@ impl Placed {
     /// The first difference from the search of another report.
     fn difference(&self, other: &Self) -> Option<String> {
         if self.report.search.texts != other.report.search.texts {
-            Some("texts, parameters and version of evc".to_owned())
+            Some("texts, configuration and version of evc".to_owned())
         } else if self.report.part.count != other.report.part.count {
             Some("number of parts".to_owned())
         } else {

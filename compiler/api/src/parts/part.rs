@@ -53,7 +53,19 @@ impl Part {
     /// The line with the results of this part: a [`Survey`](crate::sim::Survey), a
     /// [`Tally`](crate::verify::Tally) or a [`MixedTally`](super::MixedTally).
     pub fn line(self, origin: Origin<'_>, results: &impl Serialize) -> String {
-        let report = Report { format: FORMAT, part: self, search: Search::of(origin), results };
+        self.line_with_texts(origin, &[], results)
+    }
+
+    /// Like [`Self::line`], for a search that has also read
+    /// [further texts](crate::verify::Report::further_texts).
+    pub fn line_with_texts(
+        self,
+        origin: Origin<'_>,
+        further_texts: &[String],
+        results: &impl Serialize,
+    ) -> String {
+        let search = Search::of(origin, further_texts);
+        let report = Report { format: FORMAT, part: self, search, results };
         serde_json::to_string(&report).expect("a report has only texts as keys") + "\n"
     }
 }
@@ -96,7 +108,7 @@ pub struct Search {
 }
 
 impl Search {
-    fn of(Origin { deployment, arguments, network }: Origin<'_>) -> Self {
+    fn of(Origin { deployment, arguments, network }: Origin<'_>, further_texts: &[String]) -> Self {
         let mut given = arguments.into_iter();
         let mut arguments = Vec::new();
         while let Some(argument) = given.next() {
@@ -106,11 +118,11 @@ impl Search {
                 arguments.push(argument);
             }
         }
-        let analysis = &deployment.analysis;
-        let files = [&analysis.file].into_iter().chain(&analysis.included);
-        let texts = files.map(|file| &*analysis.sources.source(*file).text);
-        let configuration = deployment.configuration.to_toml();
-        let texts = texts.chain([&configuration, env!("CARGO_PKG_VERSION")]).chain(network);
+        let configuration = deployment.configuration.fingerprint();
+        let texts = (deployment.analysis.sources.own_texts())
+            .chain(configuration.iter().chain(further_texts).map(String::as_str))
+            .chain([env!("CARGO_PKG_VERSION")])
+            .chain(network);
         let digest = evc_base::digest(texts);
         Self { arguments, texts: format!("{digest:032x}"), hashes_seed: true }
     }

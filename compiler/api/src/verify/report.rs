@@ -15,8 +15,12 @@ use super::omissions::{self, Demand};
 use super::selection::Expectation;
 use super::vacuity;
 use crate::answer::Answer;
+use crate::error::Result;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
+use crate::proof::proof_path;
 use crate::style::Style;
+use evc_driver::Files;
+use evc_verify::Share;
 
 /// The results of a verification.
 pub struct Report {
@@ -32,6 +36,24 @@ pub struct Report {
 }
 
 impl Report {
+    /// Returns the texts that the searches have read besides the specification and its
+    /// configuration: the proof whose lemmas mixed runs check, if there is one.
+    ///
+    /// # Errors
+    /// If that file cannot be read any more.
+    pub fn further_texts(&self, files: &dyn Files) -> Result<Vec<String>> {
+        let scope = &self.last().scope;
+        if scope.bounds.mixing.share != Share::All {
+            return Ok(Vec::new());
+        }
+        let analysis = &scope.deployment.analysis;
+        match files.load(&proof_path(analysis.sources.source(analysis.file).path())) {
+            Ok(proof) => Ok(vec![proof]),
+            Err(error) if error.is_not_found() => Ok(Vec::new()),
+            Err(error) => Err(error.into()),
+        }
+    }
+
     /// The searches with one set of liars each, up to the first that decides the question. Without
     /// liars, there is one. Each claim that is expected to be violated has further ones, which come
     /// first.

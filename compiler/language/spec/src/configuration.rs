@@ -1,5 +1,6 @@
 //! Configurations, after they were checked against their specification.
 
+mod fingerprint;
 mod write;
 
 use std::ops::RangeInclusive;

@@ -123,7 +123,8 @@ impl<F: Frontend> Command<'_, F> {
         if let (Some(part), Some(program)) = (arguments.part, frontend.program()) {
             let origin = Origin { deployment, arguments: program.arguments(), network: None };
             let tally = MixedTally::of(&report.search, report.answer());
-            frontend.print(&part.line(origin, &tally))?;
+            let texts = report.search.further_texts(&frontend.files())?;
+            frontend.print(&part.line_with_texts(origin, &texts, &tally))?;
         }
         Ok(report.answer())
     }

@@ -207,10 +207,11 @@ impl<F: Frontend> Command<'_, F> {
         self.explore(report.last())?;
         if let (Some(part), Some(program)) = (arguments.part, frontend.program()) {
             let origin = Origin { deployment, arguments: program.arguments(), network: None };
+            let texts = report.further_texts(&frontend.files())?;
             frontend.print(&if report.last().scope.bounds.mixing.is_alone() {
-                part.line(origin, &MixedTally::of(&report, report.answer()))
+                part.line_with_texts(origin, &texts, &MixedTally::of(&report, report.answer()))
             } else {
-                part.line(origin, &Tally::of(&report, arguments.seed()))
+                part.line_with_texts(origin, &texts, &Tally::of(&report, arguments.seed()))
             })?;
         }
         Ok(report.answer())

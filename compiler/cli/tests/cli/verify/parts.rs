@@ -221,7 +221,7 @@ fn only_the_whole_reports_of_one_search_are_joined() {
           help: all parts need the same `--runs`
         status 1
         error: -:6: expected a part of the search at -:3, found another search
-          help: all parts need the same texts, parameters and version of evc
+          help: all parts need the same texts, configuration and version of evc
         status 1
         error: -:3: expected the report of a part, found a damaged one
           help: run that part again, with this version of evc
@@ -252,6 +252,40 @@ fn only_the_whole_reports_of_one_search_are_joined() {
           help: remove it, or add `--for slurm`
         status 2
     "#]].assert_eq(&text);
+}
+
+#[test]
+#[ignore = "slow"]
+fn parts_are_not_joined_after_an_edit_of_anything_that_they_read() {
+    let project = Project::new("edits", &REGISTER.replace("old <= new", "new <= 2"));
+    let client = "[[clients]]\nto = 'a'\nheader = 'start'\nvalues = ['()']\ntimes = 1\n";
+    let search = "verify FILES --search swarm --max-states 5";
+    let mixed = "verify FILES --search mixed --runs 2";
+    let is_joined_after = |line: &str, file: &str, before: &str, after: &str| {
+        project.write("r.toml", CONFIG);
+        project.write(file, before);
+        let first = project.parts(line, &["0/2"]);
+        project.write(file, after);
+        let joined = project.run("join -", &(first + &project.parts(line, &["1/2"])));
+        assert!(
+            joined.out.starts_with("2 of 2") || joined.err.contains("another search"),
+            "{line}"
+        );
+        joined.err.is_empty()
+    };
+    let with = |addition: &str| format!("{CONFIG}{addition}");
+    for (before, after) in [
+        ("", client.to_owned()),
+        (client, client.replace("times = 1", "times = 2")),
+        (client, format!("{client}at = 5\n")),
+        ("", "at = 5\n".to_owned()),
+        ("", "[environment]\ndup = 1\n".to_owned()),
+        ("[verify]\n", "[verify]\n[verify.expect]\ngrows = 'no violation found'\n".to_owned()),
+    ] {
+        assert!(!is_joined_after(search, "r.toml", &with(before), &with(&after)), "{after}");
+    }
+    assert!(!is_joined_after(mixed, "it's/r.proof", "", "let lemma = true ;;"));
+    assert!(is_joined_after(search, "r.toml", CONFIG, &format!("# A comment.\n{CONFIG}")));
 }
 
 #[test]
@@ -476,7 +510,7 @@ fn jobs_and_parts_keep_their_overrides() {
     text += &project.told("service FILES --with most=1", "");
     expect![[r#"
         error: -:6: expected a part of the search at -:3, found another search
-          help: all parts need the same texts, parameters and version of evc
+          help: all parts need the same texts, configuration and version of evc
         status 1
         error: the specification has no parameter `mots`
           help: did you mean `most`?

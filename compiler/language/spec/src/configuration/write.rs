@@ -102,7 +102,7 @@ impl Configuration {
             for (key, number) in self.verify.limits.entries() {
                 writeln!(out, "{key} = {number}")?;
             }
-            write_failures(&self.verify.failures, out)?;
+            out.push_str(&failures_as_toml(&self.verify.failures));
             if self.verify.is_timed {
                 writeln!(out, "delays = \"timed\"")?;
             }
@@ -137,8 +137,8 @@ impl Configuration {
     }
 }
 
-/// Writes the keys that are set, one per line.
-fn write_failures(failures: &Failures, out: &mut String) -> Result<(), Error> {
+/// Returns the keys that are set, one per line.
+pub(super) fn failures_as_toml(failures: &Failures) -> String {
     let Failures { links, drop, dup, stops, crashes, recovery, cuts, drift } = failures;
     let order = |order| if order == Order::Fifo { "fifo" } else { "unordered" };
     let values = [
@@ -151,10 +151,8 @@ fn write_failures(failures: &Failures, out: &mut String) -> Result<(), Error> {
         cuts.as_ref().map(|nodes| string(&nodes.to_string())),
         drift.map(|percent| percent.to_string()),
     ];
-    for (key, value) in Failures::KEYS.iter().zip(values) {
-        value.map_or(Ok(()), |value| writeln!(out, "{key} = {value}"))?;
-    }
-    Ok(())
+    let entries = Failures::KEYS.iter().zip(values);
+    entries.filter_map(|(key, value)| Some(format!("{key} = {}\n", value?))).collect()
 }
 
 /// The body of an initial message as nodes read it.

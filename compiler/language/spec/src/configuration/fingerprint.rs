@@ -1,0 +1,68 @@
+//! Describes all that a simulation or a search reads of a configuration.
+
+use super::write::failures_as_toml;
+use super::{Client, Configuration, Forgotten, Initial};
+
+impl Configuration {
+    /// Returns lines that are equal for two configurations only if their searches are. The lines
+    /// leave out the name of the file, its comments and its layout.
+    pub fn fingerprint(&self) -> Vec<String> {
+        // The pattern names each field, so that a new field cannot be forgotten.
+        let Self {
+            hir,
+            types,
+            messages,
+            clients,
+            environment,
+            forget,
+            suite,
+            // `to_toml` writes these fields.
+            boot: _,
+            restart: _,
+            only_inputs: _,
+            drop: _,
+            retired: _,
+            guests: _,
+            places: _,
+            parameters: _,
+            tls: _,
+            keys: _,
+            verify: _,
+            only: _,
+            // The parameters have the values of the overrides.
+            overrides: _,
+            file: _,
+        } = self;
+        let mut lines = vec![self.to_toml(), failures_as_toml(environment)];
+        for (id, ty) in types {
+            lines.push(format!("type {} = {}", hir[*id].name, hir.types.show(*ty)));
+        }
+        lines.extend(messages.iter().map(|message| self.describe_message(message)));
+        for Client { requests, times, at } in clients {
+            lines.push(format!("client {times:?} times at {at:?}"));
+            lines.extend(requests.iter().map(|request| self.describe_message(request)));
+        }
+        for (forgotten, function) in forget {
+            let name = match forgotten {
+                Forgotten::Message(id) => format!("the message {}", id.0),
+                Forgotten::Class(name) => format!("the class {name}"),
+            };
+            lines.push(format!("forget {name} by {}", function.text.as_str()));
+        }
+        // A part of a search runs no scenario.
+        for expectation in suite.expectations.iter().flatten() {
+            lines.push(format!(
+                "expect {} {}",
+                expectation.claim.text,
+                expectation.verdict.words()
+            ));
+        }
+        lines
+    }
+
+    fn describe_message(&self, initial: &Initial) -> String {
+        let Initial { to, message, signed, at, span: _ } = initial;
+        let message = message.as_ref().map(|(id, body)| (id.0, body.text.as_str()));
+        format!("message {message:?} to {to:?} at {at:?}, signed: {signed}")
+    }
+}
