@@ -180,6 +180,7 @@ const OUTSIDE: &[Code] = &[
     codes::UPGRADE_REFUSED,
     codes::DROPPED_STATE,
     codes::COPIED_COLLECTION,
+    codes::RETYPED_SIGNATURE,
 ];
 
 #[test]

@@ -101,6 +101,7 @@ codes! {
     DROPPED_STATE = 321, "a process whose state is not kept";
     BAD_VOLATILE = 322, "a `volatile` that cannot apply";
     COPIED_COLLECTION = 323, "an event that copies a whole list or bag of the state";
+    RETYPED_SIGNATURE = 324, "a stored signed value whose type changes in an upgrade";
     // 0400-0499: configurations and values from outside
     CONFIG_SYNTAX = 401, "a malformed configuration";
     UNKNOWN_LOCATION = 402, "an unknown location in a configuration";

@@ -169,22 +169,5 @@ fn parts<'t>(declared: &'t Types, mut pending: Vec<&'t Ty>) -> Vec<&'t Ty> {
 }
 
 fn tag(ty: &Ty) -> TypeTag {
-    *Digest::of(&text(ty)).bytes().first_chunk().expect("a digest is longer than a tag")
-}
-
-/// A type in evml syntax, with parentheses around each product and sum.
-fn text(ty: &Ty) -> String {
-    match ty {
-        Ty::Named(name) => name.clone(),
-        Ty::Tuple(types) => format!("({})", types.iter().map(text).collect::<Vec<_>>().join(" * ")),
-        Ty::Record(names, types) => {
-            let fields = names.iter().zip(types).map(|(name, ty)| format!("{name} : {}", text(ty)));
-            format!("{{{}}}", fields.collect::<Vec<_>>().join("; "))
-        }
-        Ty::List(ty) => format!("{} List", text(ty)),
-        Ty::Bag(ty) => format!("{} Bag", text(ty)),
-        Ty::Signed(ty) => format!("{} Signed", text(ty)),
-        Ty::Map(key, value) => format!("({}, {}) Map", text(key), text(value)),
-        Ty::Sum(left, right) => format!("({} + {})", text(left), text(right)),
-    }
+    *Digest::of(&ty.text()).bytes().first_chunk().expect("a digest is longer than a tag")
 }

@@ -27,7 +27,7 @@ pub use growth::Growth;
 pub use layout::{Description, Layout, Malformed};
 pub use messages::{Comparison, Conflict, Table, Translation};
 pub use plan::Plan;
-pub use report::{Change, Refusal};
+pub use report::{Change, Refusal, RetypedSignature};
 pub use ty::{Codec, Ty};
 
 use crate::datum::Datum;

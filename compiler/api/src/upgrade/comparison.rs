@@ -6,7 +6,9 @@ use evc_driver::Analysis;
 use evc_ir::storage::Storage;
 use evc_ir::{Direction, System};
 use evc_runtime::Header;
-use evc_runtime::upgrade::{Change, Conflict, Description, Layout, Plan, Refusal, Table};
+use evc_runtime::upgrade::{
+    Change, Conflict, Description, Layout, Plan, Refusal, RetypedSignature, Table,
+};
 
 use super::old_version::OldVersion;
 use crate::error::Result;
@@ -139,6 +141,16 @@ impl Comparison {
             self.line("state", &Change::summary(&plan.changes()));
         }
         plan.obstacles().iter().for_each(|obstacle| self.line("", &obstacle.to_string()));
+        for RetypedSignature { part, old, new: retyped, .. } in plan.retyped_signatures() {
+            let title = format!("a signed `{old}` in `{part}` becomes a signed `{retyped}`");
+            let span = new.place(&part).unwrap_or(main);
+            let warning = Diagnostic::warning(codes::RETYPED_SIGNATURE, span, title);
+            self.findings.push(
+                warning
+                    .here("stored signatures may name the old type, so peers may refuse the value")
+                    .help(format!("keep the type `{old}` as long as nodes store such values")),
+            );
+        }
         for class in plan.missed().filter(|_| new.message(&Header::upgraded()).is_none()) {
             let first = new.system.firsts.iter().find(|(name, _)| name == class);
             let (_, span) = first.expect("the description has it from there");

@@ -17,8 +17,9 @@ fn check(name: &str, old: &str, new: &str) -> String {
     let mut command =
         evc(&["check", "new.evml", "--from", "old.evml", "--message-format", "short"]);
     let ended = end_of(command.current_dir(&folder), b"");
-    let findings =
-        ended.err.lines().filter(|line| line.contains("error") || line.contains("EV031"));
+    let is_about_upgrade =
+        |line: &&str| ["error", "EV0317", "EV0324"].iter().any(|word| line.contains(word));
+    let findings = ended.err.lines().filter(is_about_upgrade);
     let lines: String = ended.out.lines().chain(findings).map(|line| format!("{line}\n")).collect();
     format!("{name}: status {:?}\n{lines}", ended.status.expect("it ends by itself"))
 }
@@ -144,5 +145,57 @@ fn a_carry_has_to_fit_both_versions() {
         state      5 parts kept; `Count (close'base)` is carried from `Count (withdraw'base)`
         messages   16 the same
         way back   closed, until `old.evml` says more: `Count (close'base)` is gone and `Count (withdraw'base)` is new, with the same type. If this is a new name: `carry Count (withdraw'base) from Count (close'base) ;;`. If not: drop = ["Count (close'base)"] in the configuration
+    "#]].assert_eq(&said.concat());
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_stored_signed_value_with_another_type_is_warned_of() {
+    let version = |declaration: &str, value: &str, carry: &str| {
+        format!(
+            r"specification votes
+              input vote : Loc
+              output count : Int
+              {declaration}
+              process Votes = \slf. ([] : Vote Signed List)
+                on vote slf client s = (sign slf {value} . s, {{count'send client (length s)}}) ;;
+              {carry}
+              main Votes"
+        )
+    };
+    let tuple = version("type Vote = Int * Int", "(1, 2)", "");
+    let record = |second: &str, carry: &str| {
+        let declaration = format!("type Vote = {{term : Int; {second} : Int}}");
+        version(&declaration, &format!("{{term := 1; {second} := 2}}"), carry)
+    };
+    let renamed = record("slot", "carry Ballots from Votes ;;")
+        .replace("process Votes", "process Ballots")
+        .replace("main Votes", "main Ballots");
+    let said = [
+        check("signed tuple", &tuple, &record("slot", "")),
+        check("signed field", &record("slot", ""), &record("index", "")),
+        check("signed carry", &tuple, &renamed),
+        check("signed alike", &tuple, &tuple.replace("(1, 2)", "(1, 3)")),
+    ];
+    expect![[r#"
+        signed tuple: status 0
+        state      1 part kept
+        messages   2 the same
+        way back   open
+        new.evml:5:15: warning[EV0324]: a signed `(Int * Int)` in `Votes` becomes a signed `{term : Int; slot : Int}`
+        signed field: status 0
+        state      1 part kept
+        messages   2 the same
+        way back   open
+        new.evml:5:15: warning[EV0324]: a signed `{term : Int; slot : Int}` in `Votes` becomes a signed `{term : Int; index : Int}`
+        signed carry: status 0
+        state      0 parts kept; `Ballots` is carried from `Votes`
+        messages   2 the same
+        way back   closed, until `old.evml` says more: `Ballots` is gone and `Votes` is new, with the same type. If this is a new name: `carry Votes from Ballots ;;`. If not: drop = ["Ballots"] in the configuration
+        new.evml:5:15: warning[EV0324]: a signed `(Int * Int)` in `Ballots` becomes a signed `{term : Int; slot : Int}`
+        signed alike: status 0
+        state      1 part kept
+        messages   2 the same
+        way back   open
     "#]].assert_eq(&said.concat());
 }

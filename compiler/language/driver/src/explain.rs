@@ -91,6 +91,7 @@ const PAGES: &[(Code, &str)] = &[
     (codes::DROPPED_STATE, include_str!("../explain/EV0321.md")),
     (codes::BAD_VOLATILE, include_str!("../explain/EV0322.md")),
     (codes::COPIED_COLLECTION, include_str!("../explain/EV0323.md")),
+    (codes::RETYPED_SIGNATURE, include_str!("../explain/EV0324.md")),
     (codes::CONFIG_SYNTAX, include_str!("../explain/EV0401.md")),
     (codes::UNKNOWN_LOCATION, include_str!("../explain/EV0402.md")),
     (codes::MISSING_PARAMETER, include_str!("../explain/EV0403.md")),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::growth::{Appendable, Growth, Versions};
 use super::layout::{Kind, Layout, Part, Role, Typed, is_ambiguous, is_same_name};
-use super::report::{Change, Refusal};
+use super::report::{Change, Refusal, RetypedSignature};
 use super::ty::Widening;
 
 /// How the states of one version become those of another.
@@ -71,6 +71,34 @@ impl<'l> Plan<'l> {
     pub fn missed(&self) -> impl Iterator<Item = &str> {
         let firsts = self.new.firsts.iter().filter(|_| !self.is_one_version());
         firsts.filter(|class| !self.old.firsts.contains(class)).map(String::as_str)
+    }
+
+    /// The signed values in the state whose contents get another type, as from a tuple to a record.
+    pub fn retyped_signatures(&self) -> BTreeSet<RetypedSignature> {
+        let mut found = BTreeSet::new();
+        for ((old_kind, new_kind), pairing) in &self.pairings {
+            for (part, source) in self.new.kind(*new_kind).parts.iter().zip(&pairing.sources) {
+                let (number, expected) = match *source {
+                    Source::Old(number) => (number, part.typed.as_ref()),
+                    Source::Computed(number) => {
+                        let function = part.carry.as_ref().and_then(|it| it.function.as_ref());
+                        (number, function.map(|(_, argument)| argument))
+                    }
+                    // A type grows only if its signed contents stay as they are.
+                    Source::Initial | Source::Grown(_) => continue,
+                };
+                let stored = self.old.kind(*old_kind).part(number).typed.as_ref();
+                // A group of sub-processes has no type; its kinds have pairings of their own.
+                let (Some(stored), Some(expected)) = (stored, expected) else { continue };
+                let old = (&self.old.types, &stored.ty);
+                let new = (&self.new.types, &expected.ty);
+                for (old, new) in Widening::retyped_signed_contents(old, new) {
+                    let part = part.name.clone();
+                    found.insert(RetypedSignature { part, old: old.text(), new: new.text() });
+                }
+            }
+        }
+        found
     }
 
     /// Why no state can be taken over.

@@ -254,3 +254,16 @@ impl fmt::Display for Refusal {
 }
 
 impl std::error::Error for Refusal {}
+
+/// A signed value in the state whose content has another type after a takeover. Its signature may
+/// have the [tag](crate::signed_types::TypeTag) of the old type.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub struct RetypedSignature {
+    /// The name of the part of the new state that contains the value.
+    pub part: String,
+    /// The old type of the content, as evml text.
+    pub old: String,
+    /// The new type of the content.
+    pub new: String,
+}

@@ -43,6 +43,26 @@ impl Ty {
         sum(&mut words).filter(|_| words.next().is_none())
     }
 
+    /// The type in evml syntax, with parentheses around each product and sum. The tag of a
+    /// signature is a digest of this text, so the text of a type never changes.
+    pub(crate) fn text(&self) -> String {
+        match self {
+            Self::Named(name) => name.clone(),
+            Self::Tuple(types) => {
+                format!("({})", types.iter().map(Self::text).collect::<Vec<_>>().join(" * "))
+            }
+            Self::Record(names, types) => {
+                let field = |(name, ty): (&String, &Self)| format!("{name} : {}", ty.text());
+                format!("{{{}}}", names.iter().zip(types).map(field).collect::<Vec<_>>().join("; "))
+            }
+            Self::List(ty) => format!("{} List", ty.text()),
+            Self::Bag(ty) => format!("{} Bag", ty.text()),
+            Self::Signed(ty) => format!("{} Signed", ty.text()),
+            Self::Map(key, value) => format!("({}, {}) Map", key.text(), value.text()),
+            Self::Sum(left, right) => format!("({} + {})", left.text(), right.text()),
+        }
+    }
+
     /// Whether it contains the type with a name. It does not look into data types.
     pub(crate) fn mentions(&self, name: &str) -> bool {
         match self {
@@ -292,15 +312,39 @@ pub(crate) struct Widening<'t> {
     assumed: BTreeSet<(&'t str, &'t str)>,
     /// The old constructors that the new types lack.
     lacking: BTreeSet<String>,
+    /// The old and the new type of each signed content whose type has another text.
+    retyped: Vec<(&'t Ty, &'t Ty)>,
 }
 
 impl<'t> Widening<'t> {
     /// The constructors of an old type that a new type lacks; `None` if the types differ in more
     /// than their constructors.
     pub fn lacks(old: (&'t Types, &'t Ty), new: (&'t Types, &'t Ty)) -> Option<Vec<String>> {
-        let (assumed, lacking) = Default::default();
-        let mut widening = Self { old: old.0, new: new.0, assumed, lacking };
-        widening.fits(old.1, new.1).then(|| widening.lacking.into_iter().collect())
+        Some(Self::of(old, new)?.lacking.into_iter().collect())
+    }
+
+    /// The old and the new type of each signed content whose type changes, if the values of an old
+    /// type become those of a new type.
+    pub fn retyped_signed_contents(
+        old: (&'t Types, &'t Ty),
+        new: (&'t Types, &'t Ty),
+    ) -> Vec<(&'t Ty, &'t Ty)> {
+        Self::of(old, new).map_or_else(Vec::new, |widening| widening.retyped)
+    }
+
+    /// Compares two types; `None` if they differ in more than their constructors.
+    fn of(
+        (old_types, old): (&'t Types, &'t Ty),
+        (new_types, new): (&'t Types, &'t Ty),
+    ) -> Option<Self> {
+        let mut widening = Self {
+            old: old_types,
+            new: new_types,
+            assumed: BTreeSet::new(),
+            lacking: BTreeSet::new(),
+            retyped: Vec::new(),
+        };
+        widening.fits(old, new).then_some(widening)
     }
 
     fn fits(&mut self, old: &'t Ty, new: &'t Ty) -> bool {
@@ -310,9 +354,13 @@ impl<'t> Widening<'t> {
             (Ty::Tuple(old) | Ty::Record(_, old), Ty::Tuple(new) | Ty::Record(_, new)) => {
                 old.len() == new.len() && old.iter().zip(new).all(|(old, new)| self.fits(old, new))
             }
-            (Ty::List(old), Ty::List(new))
-            | (Ty::Bag(old), Ty::Bag(new))
-            | (Ty::Signed(old), Ty::Signed(new)) => self.fits(old, new),
+            (Ty::List(old), Ty::List(new)) | (Ty::Bag(old), Ty::Bag(new)) => self.fits(old, new),
+            (Ty::Signed(old), Ty::Signed(new)) => {
+                if old != new {
+                    self.retyped.push((old, new));
+                }
+                self.fits(old, new)
+            }
             (Ty::Map(a, b), Ty::Map(c, d)) | (Ty::Sum(a, b), Ty::Sum(c, d)) => {
                 self.fits(a, c) && self.fits(b, d)
             }

@@ -10,6 +10,7 @@ const NOT_SHOWN: &[(Code, &str)] = &[
     (codes::FILE_TOO_LARGE, "the text would have 4 GiB"),
     (codes::FIRST_EVENT_PAST, "it takes two versions"),
     (codes::UPGRADE_REFUSED, "it takes two versions"),
+    (codes::RETYPED_SIGNATURE, "it takes two versions"),
     (
         codes::COPIED_COLLECTION,
         "only `evc build` finds it; `tests/text/codegen.rs` checks the page",
