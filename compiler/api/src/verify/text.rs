@@ -5,6 +5,8 @@ use evc_chart::Palette;
 use evc_claims::Samples;
 use evc_config::Expected;
 use evc_hir::{Enable, Fairness};
+use evc_reference::Claim;
+use evc_runtime::Loc;
 use evc_search::{Coverage, Faults, Keeping, Limit};
 use evc_sim::assuming;
 use evc_verify::{Conclusion, Environment, Findings, Judgement, Scope, Status};
@@ -40,6 +42,19 @@ impl Case {
         self.findings.remarks.symmetry.as_deref().filter(|line| line.starts_with("symmetry"))
     }
 
+    /// Names the nodes at which a global invariant with a verdict has read a state that they do not
+    /// run.
+    fn remark_on_foreign_states(&self, claim: Claim, status: &Status) -> Option<String> {
+        if !self.reference.is_global_invariant(claim)
+            || matches!(status, Status::NotEvaluated(_) | Status::Unasked)
+        {
+            return None;
+        }
+        let nodes: Vec<Loc> = self.scope.deployment.config.internal().collect();
+        let remark = self.reference.remark_on_foreign_states(claim, &nodes, self.liars());
+        remark.unwrap_or_else(|obstacle| Some(format!("its nodes are unknown: {obstacle}")))
+    }
+
     /// The text without its last line.
     pub(crate) fn body(&self, style: &Style) -> String {
         let findings = &self.findings;
@@ -63,6 +78,9 @@ impl Case {
                 words.push_str(&assuming(&self.reference, *claim));
             }
             text.push_str(&format!("{kind} {name}: {}\n", Palette::led(colour, &words)));
+            if let Some(remark) = self.remark_on_foreign_states(*claim, status) {
+                text.push_str(&format!("  {remark}\n"));
+            }
         }
         if let Some(lemma) = &findings.false_lemma {
             let verdict = Palette::led(palette.bad, "violated");

@@ -67,6 +67,7 @@ evc_tests::test_each! {
     delayed_answers,
     expectations,
     false_parts,
+    foreign_states,
     global_invariants,
     goals,
     goals_shortest,
@@ -157,6 +158,8 @@ evc_tests::test_each! {
     unjudged_claims,
     unreached,
     #[ignore = "slow"]
+    #[ignore = "slow"]
+    upgraded_states,
     upgrades,
     upgrades_combined,
     vacuity,

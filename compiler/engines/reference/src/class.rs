@@ -169,6 +169,9 @@ impl Here<'_> {
         o: &Arc<Order>,
         e: usize,
     ) -> Result<Bag, Fault> {
+        if self.past.frozen_states.contains(&class.id) {
+            return Ok([self.reference.initial(state, class, o.loc)?].into());
+        }
         let key = key(class, o, What::After);
         if let Some(Known::Bag(states)) = self.past.known(e, &key) {
             return Ok(states);

@@ -1,7 +1,7 @@
 //! The history of one location, with the stored results of classes.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
@@ -29,6 +29,8 @@ pub(crate) struct Past {
     pub is_outside: bool,
     /// Where this version has taken over from another, if it has.
     pub takeover: Option<Takeover>,
+    /// The numbers of the states that ignore all events, and so keep their initial values.
+    pub frozen_states: BTreeSet<u32>,
 }
 
 /// An ordering in which a class runs, restricted to its location: the events from `from` on. Inside
@@ -107,9 +109,15 @@ impl Here<'_> {
 impl Past {
     /// Nothing has happened.
     pub fn new(loc: Loc) -> Self {
-        let events = Vec::new();
-        let known = BTreeMap::new();
-        Self { loc, events, known, halted: false, is_outside: false, takeover: None }
+        Self {
+            loc,
+            events: Vec::new(),
+            known: BTreeMap::new(),
+            halted: false,
+            is_outside: false,
+            takeover: None,
+            frozen_states: BTreeSet::new(),
+        }
     }
 
     /// A history of those received messages.
@@ -125,6 +133,11 @@ impl Past {
     /// The history with a takeover from another version.
     pub fn upgraded(self, takeover: Option<Takeover>) -> Self {
         Self { takeover, ..self }
+    }
+
+    /// The same history, in which the states with these numbers keep their initial values.
+    pub fn with_frozen_states(&self, frozen_states: BTreeSet<u32>) -> Self {
+        Self { frozen_states, known: BTreeMap::new(), ..self.clone() }
     }
 
     /// The number of events.

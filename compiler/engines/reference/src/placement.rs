@@ -17,8 +17,22 @@ use crate::meaning::{Class, Form, Meaning, Part};
 use crate::past::Past;
 use crate::{Reference, stack};
 
-/// The arguments of a state, as far as they are values.
-type Arguments = Vec<Option<Value>>;
+/// One use of the definition of a state by the process of a node.
+#[derive(PartialEq)]
+pub struct StateInstance {
+    /// The arguments of the state. A function or a class is `None`.
+    arguments: Vec<Option<Value>>,
+    /// Whether an `until` or a `Once` around the state can end it.
+    can_end: bool,
+}
+
+/// How a node has a state, or a composition of states.
+pub(crate) struct Placement {
+    pub presence: Presence,
+    /// The numbers of the composed states that only other nodes run, but whose messages the node
+    /// handles. They are computed like auxiliary variables.
+    pub foreign_states: BTreeSet<u32>,
+}
 
 /// Whether a node has a state, or a composition of states. Later variants take precedence.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,8 +43,6 @@ pub(crate) enum Presence {
     Present,
     /// It is an auxiliary variable that records outputs, which arrive at clients.
     External,
-    /// The node runs only some of the composed states, and handles a message of another one.
-    Partial,
     /// The node runs it with arguments that may be others.
     Doubtful,
     /// The node has it only in a sub-process, in a simulated location, or until some event.
@@ -38,15 +50,16 @@ pub(crate) enum Presence {
 }
 
 impl Reference {
-    /// The arguments with which a node runs the state that is defined at a place, from its first
-    /// event on. A function or a class is `None`, and only lists with such an argument repeat.
+    /// The instances that a node runs of the state that is defined at a place, from the first
+    /// event of the node on. Only instances with a function or a class as an argument repeat.
     ///
     /// # Errors
     /// A fault while the locations of classes are computed.
-    pub fn state_arguments(&self, node: Loc, place: Span) -> Result<Vec<Arguments>, Fault> {
+    pub fn state_instances(&self, node: Loc, place: Span) -> Result<Vec<StateInstance>, Fault> {
         let mut found = Vec::new();
         let mut seen = BTreeSet::new();
         let mut open = self.running(node)?.unwrap_or_default();
+        let lasting: BTreeSet<u32> = open.iter().map(|class| class.id).collect();
         while let Some(class) = open.pop() {
             if !seen.insert(class.id) {
                 continue;
@@ -59,21 +72,24 @@ impl Reference {
             open.extend(stack::ample_at(node, || self.parts(ending, node, |_| false))?);
             if class.span == place {
                 let argument = |local| structure(&class.env.get(local)?);
-                let arguments: Arguments = class.env.locals().map(argument).collect();
-                if arguments.contains(&None) || !found.contains(&arguments) {
-                    found.push(arguments);
+                let instance = StateInstance {
+                    arguments: class.env.locals().map(argument).collect(),
+                    can_end: !lasting.contains(&class.id),
+                };
+                if instance.arguments.contains(&None) || !found.contains(&instance) {
+                    found.push(instance);
                 }
             }
         }
         Ok(found)
     }
 
-    /// The presence of a state, or of a composition of states, at each location with a process.
+    /// The placement of a state, or of a composition of states, at each location with a process.
     pub(crate) fn placement(
         &self,
         class: &Part,
         locs: BTreeSet<Loc>,
-    ) -> Result<BTreeMap<Loc, Presence>, Fault> {
+    ) -> Result<BTreeMap<Loc, Placement>, Fault> {
         let mut processes = BTreeMap::new();
         for loc in locs {
             processes.extend(self.running(loc)?.map(|running| (loc, running)));
@@ -83,7 +99,7 @@ impl Reference {
         let mut placement = BTreeMap::new();
         for (node, running) in &processes {
             let mut presences = Vec::new();
-            let mut changes_absent = false;
+            let mut foreign_states = BTreeSet::new();
             let parts = self.parts(vec![class.clone()], *node, is_state)?;
             for state in parts.iter().filter(|part| is_state(part)) {
                 let presence = self.presence(state, running, &anywhere);
@@ -91,14 +107,14 @@ impl Reference {
                     Form::Base(id) | Form::Verify(id) => self.hears(state, self.header(id)),
                     _ => false,
                 };
-                changes_absent |= presence == Presence::Absent && running.iter().any(is_input);
+                if presence == Presence::Absent && running.iter().any(is_input) {
+                    foreign_states.insert(state.id);
+                }
                 presences.push(presence);
             }
-            let presence = match presences.into_iter().max() {
-                Some(Presence::Present) if changes_absent => Presence::Partial,
-                presence => presence.unwrap_or(Presence::Present),
-            };
-            placement.insert(*node, presence);
+            // A class without any state, such as a constant, has its values everywhere.
+            let presence = presences.into_iter().max().unwrap_or(Presence::Present);
+            placement.insert(*node, Placement { presence, foreign_states });
         }
         Ok(placement)
     }

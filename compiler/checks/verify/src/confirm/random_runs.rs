@@ -7,6 +7,7 @@
 use std::ops::RangeInclusive;
 
 use evc_interp::Message;
+use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::rng::Rng;
 use evc_search::{Choice, Keeping, Network};
@@ -121,6 +122,13 @@ impl JudgedRun {
                 _ if !is_complete && !is_safety(entry) => {}
                 (Verdict::Vacuous(reason), Status::Vacuous(_)) if reason.violation().is_some() => {
                     entry.status = Status::Unsupposed(reason.to_string());
+                }
+                // A search computes the states that a node does not run. Only the definition can
+                // tell that the verdict depends on such a state.
+                (Verdict::NotEvaluated(Obstacle::Refined(reason)), Status::Held(_))
+                    if task.reference.is_global_invariant(entry.claim) =>
+                {
+                    entry.status = Status::NotEvaluated(reason);
                 }
                 (Verdict::Violated(_), status) => {
                     let is_prefix =

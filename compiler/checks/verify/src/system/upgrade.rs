@@ -3,9 +3,10 @@
 //! `node` is the process of such a node. It takes over the old state as real nodes do, with
 //! [`evc_runtime::upgrade`]. Claims observe a third machine, the `shadow`, which has only the
 //! observed classes. [`evc_reference::upgrade`] defines the meaning of the shadow. `claims` says
-//! which claims it can judge.
+//! which claims it can judge, and `continuity` which of its states are those of the real node.
 
 mod claims;
+mod continuity;
 mod node;
 mod numbering;
 mod shadow;
@@ -40,23 +41,22 @@ impl Upgrade {
 
     /// The reason, if a claim cannot be judged while some nodes are old.
     pub(crate) fn obstacle(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
-        claims::obstacle(reference, &self.novelties, claim).or_else(|| self.moved(reference, claim))
+        claims::obstacle(reference, &self.novelties, claim)
+            .or_else(|| self.discontinuity(reference, claim))
     }
 
-    /// The reason, if a global invariant reads a state that a node has in only one version.
-    fn moved(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
+    /// The reason, if a global invariant reads a state of the shadow that can differ from the real
+    /// state of a node.
+    fn discontinuity(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
         if !reference.is_global_invariant(claim) {
             return None;
         }
         let hir = reference.hir();
-        hir.definitions_in(expressions(reference, claim)).into_iter().find_map(|id| {
-            let read = self.variables.iter().filter(|it| hir[id].body.span.contains(it.span));
-            let node = read.flat_map(|it| it.started.union(&it.ended)).next()?;
-            Some(Refused::new(format!(
-                "only one of the versions runs `{}` at `{node}`: state it about messages, which \
-                 both versions have",
-                hir[id].declared_name()
-            )))
+        let expressions = expressions(reference, claim);
+        let definitions = hir.definitions_in(expressions);
+        self.discontinuities.iter().find_map(|found| {
+            let id = definitions.iter().find(|id| hir[**id].body.span.contains(found.place))?;
+            Some(Refused::new(found.cause.reason(hir[*id].declared_name())))
         })
     }
 

@@ -39,6 +39,17 @@ struct Tally {
 }
 
 impl Tally {
+    /// The result before any event has been judged.
+    fn new() -> Self {
+        Self {
+            applies: false,
+            truth: Truth::certainly(true),
+            trouble: None,
+            violation: None,
+            assignment: Assignment::default(),
+        }
+    }
+
     /// Keeps the first trouble. That a run is unfinished must not hide another one.
     fn add(&mut self, trouble: Trouble) {
         if matches!(self.trouble, None | Some(Trouble::Unfinished(_))) {
@@ -86,8 +97,7 @@ impl Judge<'_> {
             Ok(truth) => truth,
             Err(vacuity) => return Ok(Verdict::Vacuous(vacuity)),
         };
-        let assignment = Assignment::default();
-        let mut tally = Tally { applies: false, truth, trouble: None, violation: None, assignment };
+        let mut tally = Tally::new();
         let outcome = self.arguments(property, &property.variables, &Env::default(), &mut tally);
         let Tally { applies, truth, trouble, violation, assignment } = tally;
         let obstacle = outcome.err().or(trouble).map(Obstacle::from);

@@ -15,6 +15,7 @@ use evc_runtime::upgrade::{Change, Description, Layout, Plan, Table};
 use evc_runtime::{Header, Loc, Schema, Value};
 use evc_spec::Novelty;
 
+use super::continuity::{Cause, Discontinuity, StateComparison};
 use super::numbering::{Entry, Grown, Numbering};
 use crate::error::{Conflict, Outcome, VerifyError, input};
 
@@ -31,6 +32,8 @@ pub struct Upgrade {
     pub(super) novelties: BTreeMap<DefId, Novelty>,
     /// The variables of the new version that record events.
     pub(super) variables: Vec<Variable>,
+    /// The states of the new text that a global invariant cannot follow through a takeover.
+    pub(super) discontinuities: Vec<Discontinuity>,
     /// Why observations cannot be trusted, if a step has found a reason.
     doubt: Mutex<Option<String>>,
     /// The header of each twin, with that of the message that it stands for.
@@ -65,9 +68,15 @@ pub(super) struct Variable {
     pub is_placed: bool,
     /// Whether the old version has it with the same definition.
     pub is_unchanged: bool,
-    /// The nodes at which only the new version runs it, and those at which only the old one does.
+    /// The nodes at which the new version runs it in a way in which the old one does not.
     pub started: BTreeSet<Loc>,
-    pub ended: BTreeSet<Loc>,
+}
+
+impl Variable {
+    /// Whether a variable of the old version has one of the names of this variable.
+    fn is_called_like(&self, old: &StateVar) -> bool {
+        old.parts.iter().any(|name| self.names.contains(name))
+    }
 }
 
 impl Upgrade {
@@ -141,14 +150,24 @@ impl Upgrade {
         let drop = new.config.drop.clone();
         let changes = Plan::new(&before.layout, &after.layout, &drop).changes();
         let mut variables = variables(&new.analysis.hir, &system, &changes, &novelties);
+        let nodes: Vec<Loc> = new.config.internal().collect();
+        let comparison = StateComparison { old: &before.reference, new: &after.reference, nodes };
+        let old_variables = &old_system[old_system.root].vars;
+        let mut discontinuities = Vec::new();
         for variable in &mut variables {
-            let is_it = |var: &&StateVar| var.parts.iter().any(|it| variable.names.contains(it));
-            let Some(was) = old_system[old_system.root].vars.iter().find(is_it) else { continue };
-            for node in new.config.internal() {
-                let ran = before.reference.state_arguments(node, was.span).map_err(input)?;
-                let runs = after.reference.state_arguments(node, variable.span).map_err(input)?;
-                variable.started.extend(has_more(&runs, &ran).then_some(node));
-                variable.ended.extend(has_more(&ran, &runs).then_some(node));
+            if let Some(was) = old_variables.iter().find(|old| variable.is_called_like(old)) {
+                let moves = comparison.moves(was.span, variable.span).map_err(input)?;
+                discontinuities.extend(moves.discontinuity(variable.span));
+                variable.started = moves.started;
+            }
+            if !variable.is_unchanged {
+                discontinuities.push(Discontinuity { place: variable.span, cause: Cause::NotKept });
+            }
+        }
+        // If no class of the new version reads a state, then only the old version stores it.
+        for was in old_variables.iter().filter(|old| !old.parts.is_empty()) {
+            if !variables.iter().any(|variable| variable.is_called_like(was)) {
+                discontinuities.extend(comparison.of_unstored_state(was.span).map_err(input)?);
             }
         }
         Ok(Arc::new(Self {
@@ -159,6 +178,7 @@ impl Upgrade {
             switch,
             novelties,
             variables,
+            discontinuities,
             doubt: Mutex::default(),
             twins,
             sent_twins: Mutex::default(),
@@ -292,14 +312,7 @@ fn variables(
             is_unchanged: is_kept
                 && !novelties.keys().any(|id| hir[*id].body.span.contains(var.span)),
             started: BTreeSet::new(),
-            ended: BTreeSet::new(),
         }
     });
     variables.collect()
-}
-
-/// Whether a list has some element more often than another list.
-fn has_more<T: PartialEq>(one: &[T], other: &[T]) -> bool {
-    let count = |list: &[T], element| list.iter().filter(|it| *it == element).count();
-    one.iter().any(|element| count(one, element) > count(other, element))
 }

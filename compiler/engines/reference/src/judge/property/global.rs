@@ -8,9 +8,14 @@
 //! its run may have taken several paths through the cuts. It violates an invariant if each path has
 //! a cut that does, and the verdict is unknown if only some do (R. Cooper, K. Marzullo, "Consistent
 //! detection of global predicates", 1991).
+//!
+//! A composition may include a *foreign* state: one that a node does not run, although the node
+//! handles its messages. Such a state is computed from these messages. A reader may also expect it
+//! to keep its initial value, so a run gets a verdict only if both meanings give the same one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use evc_base::joined;
 use evc_hir::{Property, PropertyKind};
 use evc_runtime::{Header, Loc, Value};
 
@@ -22,7 +27,7 @@ use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, Violation, WORK_MAX
 use crate::meaning::{Bag, Env, Form, Meaning, Part};
 use crate::partial::Gap;
 use crate::past::{Here, Past};
-use crate::placement::Presence;
+use crate::placement::{Placement, Presence};
 use crate::run::Run;
 use crate::{Reference, stack};
 
@@ -33,6 +38,14 @@ const WORK_OF_CUT: u64 = 20;
 struct Timeline {
     node: Loc,
     changes: Vec<Change>,
+}
+
+impl Timeline {
+    /// The timeline of a node whose values never change.
+    fn constant(node: Loc, values: &Bag) -> Self {
+        let first = Change { event: None, time: Time::default(), values: values.clone() };
+        Self { node, changes: vec![first] }
+    }
 }
 
 /// The values of a node from some time on.
@@ -74,13 +87,48 @@ struct Clash {
     assignment: Assignment,
 }
 
+/// The nodes of an invariant, each with the placement of its class.
+type Nodes = BTreeMap<Loc, Placement>;
+
 /// The changes that were judged together, each group with its clash, if it has one.
 type Judged = BTreeMap<Vec<Position>, Option<Clash>>;
 
 impl Judge<'_> {
-    /// The body for the values of the nodes in each cut.
+    /// The body for the values of the nodes at each moment.
     pub(super) fn moments(&mut self, applied: &Applied, tally: &mut Tally) -> Decided<()> {
-        let timelines = self.timelines(applied)?;
+        if let Some(states) = &self.states {
+            let timelines = states.iter().map(|(node, values)| Timeline::constant(*node, values));
+            return self.judge_cuts(applied, timelines.collect(), tally);
+        }
+        let nodes = self.nodes_of(applied.property, &applied.class)?;
+        let timelines = self.timelines(&applied.class, &nodes)?;
+        self.judge_cuts(applied, timelines, tally)?;
+
+        let Some(with_foreign_states) = nodes_with_foreign_states(&nodes) else { return Ok(()) };
+        let timelines = self.timelines_without_foreign_states(&applied.class, &nodes)?;
+        let mut if_frozen = Tally::new();
+        let outcome = self.judge_cuts(applied, timelines, &mut if_frozen);
+        if outcome.is_ok() && if_frozen.violation.is_some() == tally.violation.is_some() {
+            return Ok(());
+        }
+        tally.violation = None;
+        outcome?;
+        let property = applied.property;
+        let name = self.reference.spelled(&property.text.class, &property.class);
+        Err(Trouble::Unplaced(format!(
+            "the verdict depends on a state in `{name}` that `main` does not run at \
+             {with_foreign_states}: give that state its nodes and a default, as in \
+             `(X @ nodes) ? (\\slf. {{0}})`"
+        )))
+    }
+
+    /// Judges the body for the values of the nodes in each cut.
+    fn judge_cuts(
+        &mut self,
+        applied: &Applied,
+        timelines: Vec<Timeline>,
+        tally: &mut Tally,
+    ) -> Decided<()> {
         let mut judged = Judged::new();
         // Each cut comes with the only timeline in which it differs from one without a clash.
         let mut cuts = BTreeMap::from([(vec![0; timelines.len()], None)]);
@@ -214,15 +262,25 @@ impl Judge<'_> {
     }
 
     /// The timeline of each node of an invariant.
-    fn timelines(&mut self, Applied { property, class, .. }: &Applied) -> Decided<Vec<Timeline>> {
-        let constant = |(node, values): &(Loc, Bag)| Timeline {
-            node: *node,
-            changes: vec![Change { event: None, time: Time::default(), values: values.clone() }],
+    fn timelines(&mut self, class: &Part, nodes: &Nodes) -> Decided<Vec<Timeline>> {
+        nodes.keys().map(|node| self.timeline(class, *node)).collect()
+    }
+
+    /// Like [`Self::timelines`], if foreign states keep their initial values.
+    fn timelines_without_foreign_states(
+        &mut self,
+        class: &Part,
+        nodes: &Nodes,
+    ) -> Decided<Vec<Timeline>> {
+        let freeze = |past: &Past| match nodes.get(&past.loc) {
+            Some(placement) => past.with_frozen_states(placement.foreign_states.clone()),
+            None => past.clone(),
         };
-        if let Some(states) = &self.states {
-            return Ok(states.iter().map(constant).collect());
-        }
-        self.nodes_of(property, class)?.into_iter().map(|node| self.timeline(class, node)).collect()
+        let frozen = self.pasts.iter().map(freeze).collect();
+        let pasts = std::mem::replace(&mut self.pasts, frozen);
+        let timelines = self.timelines(class, nodes);
+        self.pasts = pasts;
+        timelines
     }
 
     fn timeline(&mut self, class: &Part, node: Loc) -> Decided<Timeline> {
@@ -265,10 +323,10 @@ impl Judge<'_> {
     }
 
     /// The nodes of an invariant: the honest ones after its `@`, or else all that have its class.
-    fn nodes_of(&self, property: &Property, class: &Part) -> Decided<BTreeSet<Loc>> {
+    fn nodes_of(&self, property: &Property, class: &Part) -> Decided<Nodes> {
         let name = self.reference.spelled(&property.text.class, &property.class);
         let mut placement = self.reference.placement(class, self.run.nodes())?;
-        placement.retain(|_, presence| *presence != Presence::Absent);
+        placement.retain(|_, placed| placed.presence != Presence::Absent);
         let nodes: BTreeSet<Loc> = match &property.nodes {
             Some(listed) => {
                 let bag = self.reference.eval(listed, &Env::default())?;
@@ -282,7 +340,7 @@ impl Judge<'_> {
             None => placement.keys().copied().collect(),
         };
         for node in &nodes {
-            return Err(Trouble::Unplaced(match placement.get(node) {
+            return Err(Trouble::Unplaced(match placement.get(node).map(|it| it.presence) {
                 Some(Presence::Present) => continue,
                 Some(Presence::Absent) | None => format!(
                     "`{node}` does not run `{name}`: leave it out after `@`, or state the claim \
@@ -291,10 +349,6 @@ impl Judge<'_> {
                 Some(Presence::External) => format!(
                     "`{name}` records outputs, and their clients have no state: state the claim \
                      about events, with `observes`"
-                ),
-                Some(Presence::Partial) => format!(
-                    "`{node}` does not run one of the states in `{name}`, but gets its messages: \
-                     give that state its nodes and a default, as in `(X @ nodes) ? (\\slf. {{0}})`"
                 ),
                 Some(Presence::Doubtful) => format!(
                     "evc cannot tell whether `{node}` runs `{name}` with these arguments: name \
@@ -306,7 +360,8 @@ impl Judge<'_> {
                 ),
             }));
         }
-        Ok(nodes)
+        placement.retain(|node, _| nodes.contains(node));
+        Ok(placement)
     }
 
     /// Stores a violation by the values of some nodes. Each value is shown at the event that has
@@ -338,6 +393,13 @@ impl Judge<'_> {
         tally.violation = Some((last.unwrap_or(0), violation));
         tally.assignment = clash.assignment;
     }
+}
+
+/// Names the nodes that have foreign states, as in `` `a` and `b` ``, if there are any.
+fn nodes_with_foreign_states(nodes: &Nodes) -> Option<String> {
+    let selected = nodes.iter().filter(|(_, placement)| !placement.foreign_states.is_empty());
+    let names: Vec<String> = selected.map(|(node, _)| format!("`{node}`")).collect();
+    (!names.is_empty()).then(|| joined(&names))
 }
 
 /// The groups of changes in a cut that the body is about: all together, or each pair. If only one
@@ -390,6 +452,38 @@ impl Reference {
             let values = values.iter().map(|value| self.leave(value, ty, property.class.span));
             Ok((node, values.collect::<Option<_>>().ok_or(Obstacle::Functions)?))
         };
-        judge.nodes_of(property, &class)?.into_iter().map(first).collect()
+        judge.nodes_of(property, &class)?.into_keys().map(first).collect()
+    }
+
+    /// Says at which nodes a global invariant reads a state that the node does not run, if there
+    /// are such nodes. `nodes` are the honest nodes of the system.
+    ///
+    /// # Errors
+    /// If the invariant cannot be evaluated on these nodes.
+    ///
+    /// # Panics
+    /// If the claim is no global invariant, or has variables.
+    pub fn remark_on_foreign_states(
+        &self,
+        claim: Claim,
+        nodes: &[Loc],
+        liars: &[Loc],
+    ) -> Result<Option<String>, Obstacle> {
+        assert!(self.is_global_invariant(claim), "other claims have no nodes");
+        let Claim::Property(id) = claim else { unreachable!("it is a property") };
+        let property = &self.program.hir[id];
+        let name = self.spelled(&property.text.class, &property.class);
+        stack::ample(|| {
+            stack::allow(WORK_MAX);
+            let run = Run::without_events(liars).among(nodes.iter().copied());
+            let mut judge = Judge::new(self, &run);
+            let class = judge.class(&property.class, &Env::default())?;
+            let nodes = nodes_with_foreign_states(&judge.nodes_of(property, &class)?);
+            Ok(nodes.map(|nodes| {
+                format!(
+                    "at {nodes}, evc has computed a state in `{name}` that `main` does not run there"
+                )
+            }))
+        })
     }
 }
