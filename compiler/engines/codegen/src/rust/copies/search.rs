@@ -49,7 +49,8 @@ struct Known {
     results: BTreeSet<FunctionId>,
     /// The parts of the state to whose lists some code adds elements.
     growing: BTreeSet<String>,
-    /// The locals that go into a message, each with the address of its table.
+    /// The locals that go into a message on each path after their definition, each with the address
+    /// of its table.
     sent: BTreeSet<(usize, LocalId)>,
 }
 
@@ -67,6 +68,9 @@ enum Use {
     /// A copy has this cause.
     Kept(Cause),
 }
+
+/// The copy of up to this many elements at an end of a list gets no note.
+const FEW_ELEMENTS: i64 = 64;
 
 const STORED: Use = Use::Kept(Cause::TwoVersions);
 
@@ -102,6 +106,10 @@ struct Code<'s, 'a> {
     machine: Option<MachineId>,
     locals: &'a [Local],
     sources: BTreeMap<LocalId, Source>,
+    /// The number of conditionals around the current code.
+    branches: usize,
+    /// For each local, the number of conditionals around its definition. Parameters are left out.
+    defined_within: BTreeMap<LocalId, usize>,
     /// The innermost place around the current code that is in the user's text.
     span: Option<Span>,
 }
@@ -113,7 +121,15 @@ impl<'s, 'a> Code<'s, 'a> {
         locals: &'a [Local],
         span: Option<Span>,
     ) -> Self {
-        Self { search, machine, locals, sources: BTreeMap::new(), span }
+        Self {
+            search,
+            machine,
+            locals,
+            sources: BTreeMap::new(),
+            branches: 0,
+            defined_within: BTreeMap::new(),
+            span,
+        }
     }
 
     fn of_function(search: &'s mut Search<'a>, id: FunctionId, locals: &'a [Local]) -> Self {
@@ -123,7 +139,7 @@ impl<'s, 'a> Code<'s, 'a> {
         let function = &search.context.system[id];
         let is_written = !search.context.sources.is_library(function.span);
         let span = is_written.then_some(function.body.span);
-        Self { search, machine: None, locals, sources, span }
+        Self { sources, ..Self::new(search, None, locals, span) }
     }
 
     fn has_collection(&self, ty: &Ty) -> bool {
@@ -204,11 +220,19 @@ impl<'s, 'a> Code<'s, 'a> {
             StmtKind::Let(pat, value) => return self.define(pat, value),
             StmtKind::Case(matched, arms) => {
                 let source = self.expr(matched, &STORED);
-                for (shape, arm) in arms {
-                    self.bind_shape(shape, matched, source.as_ref());
-                    self.block(arm);
-                }
-                return;
+                return self.in_branches(|this| {
+                    for (shape, arm) in arms {
+                        this.bind_shape(shape, matched, source.as_ref());
+                        this.block(arm);
+                    }
+                });
+            }
+            StmtKind::If(condition, yes, no) => {
+                self.expr(condition, &STORED);
+                return self.in_branches(|this| {
+                    this.block(yes);
+                    this.block(no);
+                });
             }
             StmtKind::For(pat, list, body) => {
                 let source = self.expr(list, &STORED);
@@ -232,11 +256,9 @@ impl<'s, 'a> Code<'s, 'a> {
             }
             StmtKind::Send { .. } | StmtKind::Perform(_) | StmtKind::Yield(_) => Use::Sent,
             StmtKind::Spawn { .. } => Use::Kept(Cause::Spawned),
-            StmtKind::If(..)
-            | StmtKind::Set(..)
-            | StmtKind::Step { .. }
-            | StmtKind::Stop
-            | StmtKind::InPlace(_) => STORED,
+            StmtKind::Set(..) | StmtKind::Step { .. } | StmtKind::Stop | StmtKind::InPlace(_) => {
+                STORED
+            }
         };
         for expr in visit::exprs(stmt) {
             self.expr(expr, &usage);
@@ -244,6 +266,14 @@ impl<'s, 'a> Code<'s, 'a> {
         for inner in visit::blocks(stmt) {
             self.block(inner);
         }
+    }
+
+    /// Searches the branches of a conditional.
+    fn in_branches<T>(&mut self, search: impl FnOnce(&mut Self) -> T) -> T {
+        self.branches += 1;
+        let found = search(self);
+        self.branches -= 1;
+        found
     }
 
     fn define(&mut self, pat: &Pat, value: &Expr) {
@@ -271,6 +301,7 @@ impl<'s, 'a> Code<'s, 'a> {
     fn bind(&mut self, pat: &Pat, source: Option<&Source>) {
         let Some(source) = source else { return };
         visit::bound(pat, &mut |local| {
+            self.defined_within.insert(local, self.branches);
             if self.has_collection(self.type_of(local)) {
                 self.sources.insert(local, source.clone());
             }
@@ -345,7 +376,9 @@ impl<'s, 'a> Code<'s, 'a> {
         match &expr.kind {
             ExprKind::When(var) | ExprKind::After(var) => Some(self.variable(*var)),
             ExprKind::Local(local) | ExprKind::Lazy(local) => {
-                if let Use::Sent = usage {
+                // A send in a branch may be rare, while each event pays for the copy before it.
+                let defined_within = self.defined_within.get(local).copied().unwrap_or(0);
+                if matches!(usage, Use::Sent) && defined_within == self.branches {
                     self.search.known.sent.insert((self.locals.as_ptr().addr(), *local));
                 }
                 self.sources.get(local).cloned()
@@ -363,14 +396,16 @@ impl<'s, 'a> Code<'s, 'a> {
             }
             ExprKind::If(condition, yes, no) => {
                 self.expr(condition, &STORED);
-                self.first_source([&**yes, &**no], usage)
+                self.in_branches(|this| this.first_source([&**yes, &**no], usage))
             }
             ExprKind::Case(matched, arms) => {
                 let source = self.expr(matched, &STORED);
-                for (shape, _) in arms {
-                    self.bind_shape(shape, matched, source.as_ref());
-                }
-                self.first_source(arms.iter().map(|(_, arm)| arm), usage)
+                self.in_branches(|this| {
+                    for (shape, _) in arms {
+                        this.bind_shape(shape, matched, source.as_ref());
+                    }
+                    this.first_source(arms.iter().map(|(_, arm)| arm), usage)
+                })
             }
             ExprKind::Each(pat, list, body) => {
                 let source = self.expr(list, &STORED);
@@ -396,8 +431,11 @@ impl<'s, 'a> Code<'s, 'a> {
             ExprKind::Primitive(Primitive::Take, args) if let [count, list] = &args[..] => {
                 self.expr(count, &STORED);
                 let source = self.expr(list, &STORED);
-                // The copy of a fixed number of elements does not grow with the list.
-                source.filter(|_| !count.is_literal())
+                source.filter(|_| !is_few(count))
+            }
+            ExprKind::Primitive(Primitive::Drop, args) if let [count, list] = &args[..] => {
+                self.expr(count, &STORED);
+                self.expr(list, &STORED).filter(|_| !is_all_but_few(count, list))
             }
             ExprKind::Binary(Binary::Append | Binary::Cons, front, back) => {
                 let front = self.expr(front, usage).filter(|_| front.ty == expr.ty);
@@ -448,6 +486,18 @@ impl<'s, 'a> Code<'s, 'a> {
         }
         first
     }
+}
+
+/// Whether a number of elements is a small literal, as in `take 2 log`.
+fn is_few(count: &Expr) -> bool {
+    matches!(count.kind, ExprKind::Int(count) if count <= FEW_ELEMENTS)
+}
+
+/// Whether a number is the length of a list less a small literal, as in `drop (length log - 2) log`.
+fn is_all_but_few(count: &Expr, list: &Expr) -> bool {
+    let ExprKind::Binary(Binary::Subtract, length, kept) = &count.kind else { return false };
+    let ExprKind::Primitive(Primitive::Length, measured) = &length.kind else { return false };
+    is_few(kept) && measured.iter().all(|measured| measured.is_same(list))
 }
 
 /// Returns the reason why a function would get a copy of the state.
