@@ -5,13 +5,18 @@
 
 mod role;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use evc_base::FileId;
 use evc_driver::Files;
 use evc_driver::rust::{self, Address, Located};
 
 use crate::error::{Error, Result, not_located};
 pub(crate) use role::Role;
+
+/// The folders of a package in which cargo looks for Rust files.
+const SOURCE_FOLDERS: [&str; 4] = ["src", "tests", "examples", "benches"];
 
 /// A specification with one of its configurations.
 pub struct Pair {
@@ -147,7 +152,9 @@ pub fn beside(files: &dyn Files, file: &Path) -> Vec<PathBuf> {
 /// belong to another specification.
 pub(crate) fn neighbours(files: &dyn Files, file: &Path) -> Result<Vec<PathBuf>> {
     let surroundings = Surroundings::of(files, file)?;
-    let mut found = surroundings.configurations(files, |folder| entries(files, folder))?;
+    let list = |folder: &Path| entries(files, folder);
+    // A text without `main` is never verified, so nobody else would name its configurations.
+    let mut found = surroundings.owned_files(files, list, |owner| has_main(files, owner))?;
     let specifications = with_ending(files, folder(files, file), "evml")?;
     if has_ending(file, "evml") && has_other_main(files, file, &specifications) {
         found.retain(|path| owner(path, &specifications).is_some());
@@ -165,7 +172,8 @@ pub(crate) fn namesake(files: &dyn Files, file: &Path, suffix: &str) -> Option<P
 struct Surroundings {
     /// The configurations are looked for and named as if the specification were in these files.
     own: Vec<PathBuf>,
-    /// These files stand for the specifications in the Rust files beside an embedded one.
+    /// These files stand for the specifications in the Rust files beside an embedded one, and in
+    /// the rest of its package.
     embedded: Vec<PathBuf>,
 }
 
@@ -183,7 +191,7 @@ impl Surroundings {
         let Located::Embedded { path, name, package } = located else { return Ok(None) };
         let host = Path::new(address.file);
         let as_file = |name: &str| format!("{name}.evml");
-        let in_package = package.map(|folder| Path::new(&folder).join(as_file(&name)));
+        let in_package = package.as_ref().map(|folder| Path::new(folder).join(as_file(&name)));
         let mut own: Vec<_> = in_package.into_iter().collect();
         own.push(host.with_file_name(as_file(&name)));
         let mut embedded = Vec::new();
@@ -195,6 +203,14 @@ impl Surroundings {
                 embedded.push(file);
             }
         }
+        if let Some(package) = &package {
+            for file in rust_files_of_package(files, Path::new(package))? {
+                let names = rust::specification_names(files, &file.to_string_lossy());
+                embedded.extend(names.iter().map(|name| PathBuf::from(as_file(name))));
+            }
+        }
+        embedded.sort();
+        embedded.dedup();
         if path == address.file {
             own.push(host.to_owned());
         }
@@ -226,9 +242,20 @@ impl Surroundings {
         files: &dyn Files,
         list: impl Fn(&Path) -> Result<Vec<PathBuf>>,
     ) -> Result<Vec<PathBuf>> {
+        self.owned_files(files, list, |_| true)
+    }
+
+    /// Like [`Self::configurations`], if only the evml files that `can_own` are specifications.
+    fn owned_files(
+        &self,
+        files: &dyn Files,
+        list: impl Fn(&Path) -> Result<Vec<PathBuf>>,
+        can_own: impl Fn(&Path) -> bool,
+    ) -> Result<Vec<PathBuf>> {
         let mut found = Vec::new();
         for folder in self.own.iter().map(|file| folder(files, file)) {
             let mut specifications = with_ending(files, folder, "evml")?;
+            specifications.retain(|file| can_own(file));
             specifications.extend(self.embedded.iter().cloned());
             for config in list(folder)? {
                 let owner = owner(&config, &specifications);
@@ -239,6 +266,34 @@ impl Surroundings {
         }
         Ok(found)
     }
+}
+
+/// Lists the Rust files in the usual source folders of a package, and in their subfolders.
+fn rust_files_of_package(files: &dyn Files, package: &Path) -> Result<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    let mut open = SOURCE_FOLDERS.map(|name| package.join(name)).to_vec();
+    let mut visited = BTreeSet::new();
+    while let Some(folder) = open.pop() {
+        // A link may lead back to a folder above.
+        if files.is_folder(&folder) && files.canonical(&folder).is_ok_and(|it| visited.insert(it)) {
+            let (sources, others): (Vec<_>, Vec<_>) =
+                entries(files, &folder)?.into_iter().partition(|path| has_ending(path, "rs"));
+            found.extend(sources);
+            open.extend(others);
+        }
+    }
+    Ok(found)
+}
+
+/// Whether an evml file may have a `main`. Without one, it can only be included.
+pub(crate) fn has_main(files: &dyn Files, file: &Path) -> bool {
+    !files.text(file).is_ok_and(|text| !tokens(&text).contains(&"main"))
+}
+
+/// Splits an evml text into its tokens, without the comments.
+pub(crate) fn tokens(text: &str) -> Vec<&str> {
+    let (tokens, _) = evc_syntax::tokens(FileId(0), text);
+    tokens.iter().filter_map(|(span, _)| text.get(span.start as usize..span.end as usize)).collect()
 }
 
 /// The path itself if it is a folder, otherwise the folder that contains the file.

@@ -13,9 +13,9 @@ use crate::failure::{Outcome, environment};
 pub struct Inputs(Vec<PathBuf>);
 
 impl Inputs {
-    /// A specification and the files that it includes.
+    /// A specification, the files that it includes, and the manifest of its package if it is in Rust.
     pub fn of(analysis: &Analysis) -> Self {
-        Self::default().and(analysis.files())
+        Self::default().and(analysis.files()).and(rust::manifest(analysis))
     }
 
     /// Adds files. Only regular ones can be overwritten: not `-`, a pipe or a terminal.

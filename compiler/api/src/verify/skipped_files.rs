@@ -3,10 +3,9 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use evc_base::FileId;
 use evc_driver::Files;
 
-use crate::discovery::{self, Pair, Role, has_ending};
+use crate::discovery::{self, Pair, Role, has_ending, has_main, tokens};
 use crate::error::Result;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 
@@ -66,7 +65,7 @@ fn of_toml(path: &Path, text: &str) -> Option<Omission> {
 
 /// Names a specification, unless it has no `main` and so can only be included.
 fn of_specification(files: &dyn Files, path: &Path) -> Option<Omission> {
-    if files.text(path).is_ok_and(|text| !tokens(&text).contains(&"main")) {
+    if !has_main(files, path) {
         return None;
     }
     let reason = "a configuration with `[verify]` is missing";
@@ -111,12 +110,6 @@ fn is_whole_specification(text: &str) -> bool {
 fn is_backup(path: &Path, entries: &[PathBuf]) -> bool {
     let is_source = |entry: &&PathBuf| has_ending(entry, "toml") || has_ending(entry, "evml");
     entries.iter().filter(is_source).any(|original| name(path).starts_with(&name(original)))
-}
-
-/// Splits an evml text into its tokens, without the comments.
-fn tokens(text: &str) -> Vec<&str> {
-    let (tokens, _) = evc_syntax::tokens(FileId(0), text);
-    tokens.iter().filter_map(|(span, _)| text.get(span.start as usize..span.end as usize)).collect()
 }
 
 fn name(path: &Path) -> String {

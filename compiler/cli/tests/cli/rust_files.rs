@@ -282,6 +282,34 @@ fn configurations_are_beside_the_file_or_in_the_package() {
 }
 
 #[test]
+fn a_specification_in_another_folder_of_the_package_keeps_its_configurations() {
+    let package = &package("folders", MAIN);
+    fs::create_dir(package.join("src/other")).expect("the folder is new");
+    file(package, "src/other/mod.rs", OTHER);
+    let faulting = configuration(0) + "[verify]\n";
+    file(package, "other-small.toml", &faulting);
+    assert_says(package, "verify src/main.rs", 0, "configuration: office.toml");
+
+    // A text without `main` is never verified, so its name must not hide a configuration.
+    file(package, "quorum.evml", "let one = 1 ;;");
+    file(package, "quorum-small.toml", &faulting);
+    assert_says(
+        package,
+        "verify src/main.rs",
+        0,
+        "left out: the configuration `quorum-small.toml`",
+    );
+}
+
+#[test]
+fn no_command_overwrites_an_unfinished_rust_file_or_the_manifest() {
+    let package = &package("unfinished", MAIN);
+    file(package, "src/draft.rs", &format!("{OTHER}fn unfinished() {{"));
+    assert_says(package, "build echo.evml --emit rust --out src/draft.rs", 2, "a specification");
+    assert_says(package, "build src/main.rs --emit rust --out Cargo.toml", 2, "an input");
+}
+
+#[test]
 #[ignore = "slow"]
 fn the_proof_is_beside_the_rust_file() {
     let package = &package("proof", &format!("{OTHER}{MAIN}"));

@@ -126,9 +126,10 @@ pub fn specification_names(loader: &dyn Loader, file: &str) -> Vec<String> {
     }
 }
 
-/// Whether a text of Rust calls `event_class!`.
+/// Whether a text of Rust may call `event_class!`. A text that is being edited may have no tokens,
+/// and then the name of the macro is enough.
 pub fn has_specification(text: &str) -> bool {
-    calls::find(text).is_ok_and(|calls| !calls.is_empty())
+    calls::find(text).map_or_else(|_| text.contains("event_class"), |calls| !calls.is_empty())
 }
 
 /// Returns the path of the manifest from whose folder an embedded specification includes files.
