@@ -112,4 +112,4 @@ pub use evc_solver::{
 };
 pub use learn::{complete, learn};
 pub use proof::prove;
-pub use same::{Aspect, Mismatch, Occasion, Sameness, same};
+pub use same::{Aspect, Mismatch, Occasion, Sameness, same, same_as_proved, same_by_method};

@@ -524,15 +524,15 @@ fn lower(
     translation: &Translation,
     file: &str,
 ) -> Result<(System, Vec<FunctionId>), Vec<Diagnostic>> {
+    lower_with_functions(&translation.hir, file, &observations(translation), &translation.functions)
+}
+
+/// The classes that the system of a proof observes.
+pub(crate) fn observations(translation: &Translation) -> Vec<Observation<'_>> {
     let observed = translation.classes.iter().map(|class| Observation {
         class: &class.expr,
         before: class.before,
         selection: &Selection::Whole,
     });
-    lower_with_functions(
-        &translation.hir,
-        file,
-        &observed.collect::<Vec<_>>(),
-        &translation.functions,
-    )
+    observed.collect()
 }

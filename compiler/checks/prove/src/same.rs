@@ -4,7 +4,8 @@
 //! The proof is an induction over the events of one location, for all values of the parameters. The
 //! classes and the system put a process at the same locations, with the same first state. For any
 //! state and message, they send the same messages in the same order, halt together and reach the
-//! same state. In any state, they enable the same actions.
+//! same state. In any state, they enable the same actions. Each kind of sub-process is compared
+//! with its machine in the same way, for all values that can start it.
 //!
 //! The classes are read from the typed tree and evaluated by their equations. So the check trusts
 //! neither the lowering of classes nor the passes over actions. It trusts:
@@ -16,12 +17,13 @@
 //! - this module, `evc_ir::verify`, and the solver.
 //!
 //! Faults are not compared: the result is about histories in which neither side faults. Takeovers
-//! by other versions are not compared either. Specifications that spawn machines are not checked.
+//! by other versions are not compared either. `Local`, recursive classes and a `case` between
+//! classes are refused.
 //!
-//! Reading order: `graph` reads the classes, with `substitution`; `symbolic` and `operations` make
-//! terms; `frame` and `action` run the IR, and `equations` the classes; `mapping` relates their
-//! states; `conditions` says what has to be equal; `decision` asks the solver; and `outcome` has
-//! the results.
+//! Reading order: `graph` reads the classes, with `substitution`; `unit` pairs them with machines;
+//! `symbolic` and `operations` make terms; `frame` and `action` run the IR, and `equations` the
+//! classes; `mapping` relates their states; `conditions` says what has to be equal; `decision` asks
+//! the solver; and `outcome` has the results.
 
 mod action;
 mod conditions;
@@ -34,22 +36,26 @@ mod operations;
 mod outcome;
 mod substitution;
 mod symbolic;
+mod unit;
 
+use std::collections::BTreeMap;
 use std::io;
 
 use evc_base::{FileId, Span};
 use evc_hir::Hir;
-use evc_ir::{Function, FunctionId, MessageId, System, Ty};
-use evc_lower::observe::lower_with_functions;
-use evc_solver::{ProveError, Refusal, Solver};
+use evc_ir::{Action, Function, FunctionId, GroupId, System, Ty};
+use evc_lower::observe::{Method, Observation, lower_functions};
+use evc_solver::{ProveError, Refusal, Solver, Task};
 
 use crate::claim::{Translated, refuse};
+use crate::problem::{Problem, observations};
 use conditions::{Case, Condition, Sides};
 use frame::Code;
-use graph::Graph;
-use mapping::Place;
+use graph::{Definition, Form, NodeId};
+use mapping::{Mapping, Place};
 pub use outcome::{Aspect, Mismatch, Occasion, Sameness};
 use symbolic::{Approximation, Encoder};
+use unit::{Pairing, Unit, action_at};
 
 /// The stack for the evaluation, in bytes. It nests as deeply as the functions of a step.
 const STACK: usize = 1 << 28;
@@ -69,13 +75,58 @@ pub fn same(
     file: &str,
     solver: &mut Solver,
 ) -> Result<Sameness, ProveError> {
+    same_by_method(hir, system, Method::FOR_PROOFS, file, solver)
+}
+
+/// Like [`same`], for a system whose pure functions were lowered by another method than the usual
+/// one. The classes get the same functions, because the check cannot relate two forms of a loop.
+///
+/// # Errors
+/// As [`same`].
+pub fn same_by_method(
+    hir: &Hir,
+    system: &System,
+    method: Method<'_>,
+    file: &str,
+    solver: &mut Solver,
+) -> Result<Sameness, ProveError> {
+    compare_with_classes(hir, &Subject { system, observed: &[], method, file }, solver)
+}
+
+/// Like [`same`], for the system that [`prove`](crate::prove) reasons about. That system also has
+/// the classes that the claims and lemmas observe.
+///
+/// # Errors
+/// If the specification or its proof cannot be lowered, or the solver fails.
+pub fn same_as_proved(task: &Task<'_>, solver: &mut Solver) -> Result<Sameness, ProveError> {
+    let Problem { translation, system, .. } =
+        &Problem::new(task).map_err(ProveError::NotLowered)?;
+    let file = &task.sources.source(task.file).name;
+    let observed = &observations(translation);
+    let subject = Subject { system, observed, method: Method::FOR_PROOFS, file };
+    compare_with_classes(&translation.hir, &subject, solver)
+}
+
+/// A system, with the way in which it was lowered.
+struct Subject<'a> {
+    system: &'a System,
+    observed: &'a [Observation<'a>],
+    method: Method<'a>,
+    file: &'a str,
+}
+
+fn compare_with_classes(
+    hir: &Hir,
+    subject: &Subject<'_>,
+    solver: &mut Solver,
+) -> Result<Sameness, ProveError> {
     let Some(main) = &hir.main else {
         return Err(ProveError::NotLowered(vec![evc_lower::no_main(Span::new(FileId(0), 0, 0))]));
     };
     evc_base::stack::within(STACK, STACK_MIN, |_| {
-        let compared = Graph::of(hir, main)
+        let compared = Definition::of(hir, main, subject.observed, subject.system)
             .map_err(Stop::Refused)
-            .and_then(|graph| compare(&graph, system, file, main.span, solver));
+            .and_then(|definition| compare(&definition, subject, main.span, solver));
         match compared {
             Ok(sameness) => Ok(sameness),
             Err(Stop::Refused(refusal)) => Ok(Sameness::NotChecked(refusal)),
@@ -103,44 +154,44 @@ impl From<io::Error> for Stop {
 }
 
 fn compare(
-    graph: &Graph,
-    system: &System,
-    file: &str,
+    definition: &Definition,
+    subject: &Subject<'_>,
     span: Span,
     solver: &mut Solver,
 ) -> Result<Sameness, Stop> {
+    let Subject { system, method, file, .. } = *subject;
     if let Err(violations) = evc_ir::verify::verify(system) {
         let reason = format!("the compiled program is malformed: {}", violations[0]);
         return Err(Refusal { span, reason }.into());
     }
-    let (mut lowered, functions) = lower_with_functions(&graph.hir, file, &[], &graph.functions)
+    let Definition { process, functions, hir } = definition;
+    let lowered = lower_functions(hir, file, functions, method);
+    let (mut lowered, functions) = lowered
         .map_err(|all| Refusal { span: all[0].primary.span, reason: all[0].message.clone() })?;
     // The specification that was lowered here has no `enable`, so these flags are set by hand.
-    for offer in &graph.offers {
+    for offer in &process.offers {
         lowered.messages[offer.action.index()].has_range |= offer.paces.len() > 1;
         lowered.messages[offer.action.index()].is_deadline |= offer.is_deadline;
     }
-    let declarations = declarations(&lowered, system, span)?;
-    let defined = Code::new(&lowered);
-    let compiled = Code::new(system);
-    let cases = cases(&defined, &compiled);
-    let mappings = mapping::mappings(graph, &lowered, &functions, &system[system.root]);
-    let mut failures = Vec::new();
-    for mapping in &mappings {
-        let sides =
-            Sides { graph, defined: &defined, functions: &functions, compiled: &compiled, mapping };
-        let mut comparison = Comparison { sides, declarations: &declarations, span, solver };
-        match comparison.all(&cases, mappings.len() == 1)? {
-            Sameness::Equal => return Ok(Sameness::Equal),
-            failure => failures.push(failure),
-        }
-    }
-    Ok(failures.swap_remove(0))
+    let declarations = &declarations(&lowered, system, process.observed.len(), span)?;
+    let pairing = Pairing { defined: &lowered, functions: &functions, compiled: system };
+    let defined = &Code::new(&lowered);
+    let compiled = &Code::new(system);
+    let mut comparison = Comparison { pairing, defined, compiled, declarations, span, solver };
+    comparison.unit(&pairing.process(process), Certainty::Certain)
 }
 
-/// The compiled system with the types of both sides, if they agree in what they declare.
-fn declarations(defined: &System, compiled: &System, span: Span) -> Translated<System> {
-    if defined.params != compiled.params || defined.messages != compiled.messages {
+/// The compiled system with the types of both sides, if they agree in what they declare. The
+/// compiled system has a further message for each observed class.
+fn declarations(
+    defined: &System,
+    compiled: &System,
+    observed: usize,
+    span: Span,
+) -> Translated<System> {
+    let has_same_messages = compiled.messages.starts_with(&defined.messages)
+        && compiled.messages.len() == defined.messages.len() + observed;
+    if defined.params != compiled.params || !has_same_messages {
         return refuse(span, "the compiled program declares other parameters or messages");
     }
     let mut both = compiled.clone();
@@ -154,8 +205,8 @@ fn declarations(defined: &System, compiled: &System, span: Span) -> Translated<S
     Ok(both)
 }
 
-/// The cases of the induction.
-fn cases(defined: &Code<'_>, compiled: &Code<'_>) -> Vec<Case> {
+/// The cases that compare the recursive functions of the two sides.
+fn cases_of_functions(defined: &Code<'_>, compiled: &Code<'_>) -> Vec<Case> {
     let recursive = |code: &Code<'_>| -> Vec<FunctionId> {
         let ids = (0..code.system.functions.len() as u32).map(FunctionId);
         ids.filter(|id| code.recursion.recurs(*id)).collect()
@@ -175,45 +226,102 @@ fn cases(defined: &Code<'_>, compiled: &Code<'_>) -> Vec<Case> {
             }
         }
     }
-    cases.push(Case::Start);
-    let messages = (0..compiled.system.messages.len() as u32).map(MessageId);
-    cases.extend(messages.map(Some).chain([None]).map(Case::Event));
-    cases.push(Case::Offers);
     cases
 }
 
-/// A comparison under one mapping.
+/// Whether a model of a failed condition shows a difference, or may only show a wrong guess.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Certainty {
+    Certain,
+    Guessed,
+}
+
+/// The comparison of a system with its classes.
 struct Comparison<'c, 'a> {
-    sides: Sides<'a>,
+    pairing: Pairing<'a>,
+    defined: &'a Code<'a>,
+    compiled: &'a Code<'a>,
     declarations: &'a System,
     span: Span,
     solver: &'c mut Solver,
 }
 
-impl Comparison<'_, '_> {
-    /// Whether each bag memory has a place, and each variable that changes belongs to a
-    /// class. Otherwise a model may give one side a value that the other side rules out.
-    fn is_mapping_complete(&self) -> bool {
-        let mapping = self.sides.mapping;
-        let mut updated = self.sides.updated().into_iter();
-        mapping
-            .iter()
-            .all(|(id, place)| *place != Place::Nowhere || self.sides.element(*id).is_none())
-            && updated.all(|var| mapping.values().any(|mapped| *mapped == Place::Variable(var)))
+impl<'a> Comparison<'_, 'a> {
+    /// Compares a unit and the units of its sub-processes, under the first mapping that works.
+    fn unit(&mut self, unit: &Unit<'a>, certainty: Certainty) -> Result<Sameness, Stop> {
+        let Pairing { defined, functions, compiled } = self.pairing;
+        let mappings = mapping::mappings(unit.graph, defined, functions, &compiled[unit.machine]);
+        let certainty = if mappings.len() == 1 { certainty } else { Certainty::Guessed };
+        let mut failures = Vec::new();
+        for mapping in &mappings {
+            let sub_processes = &self.sub_processes(unit, mapping);
+            let Self { pairing, defined, compiled, .. } = *self;
+            let sides = Sides { unit, pairing, defined, compiled, mapping, sub_processes };
+            match self.all_cases(&sides, certainty)? {
+                Sameness::Equal => {}
+                failure => {
+                    failures.push(failure);
+                    continue;
+                }
+            }
+            for child in sub_processes.values().flatten() {
+                match self.unit(child, certainty)? {
+                    Sameness::Equal => {}
+                    failure => return Ok(failure),
+                }
+            }
+            return Ok(Sameness::Equal);
+        }
+        Ok(failures.swap_remove(0))
+    }
+
+    /// The units of each `>>=` in a unit.
+    fn sub_processes(&self, unit: &Unit<'a>, mapping: &Mapping) -> BTreeMap<NodeId, Vec<Unit<'a>>> {
+        let mut all = BTreeMap::new();
+        for (id, node) in unit.graph.nodes.iter().enumerate() {
+            let Form::Delegate(delegation) = &node.form else { continue };
+            let units = match mapping[&id] {
+                Place::Group(group) => self.pairing.sub_processes(delegation, unit, group),
+                Place::Variable(_) | Place::Unit | Place::Nowhere => Vec::new(),
+            };
+            all.insert(id, units);
+        }
+        all
+    }
+
+    /// The cases of the induction for a unit.
+    fn cases(&self, sides: &Sides<'_>) -> Vec<Case> {
+        let is_process = sides.unit.graph.starting_values.is_empty();
+        let mut cases =
+            if is_process { cases_of_functions(self.defined, self.compiled) } else { Vec::new() };
+        cases.push(Case::Start);
+        for message in self.pairing.messages() {
+            cases.push(Case::Event(message));
+            // Without an action, the machine that gets the message does nothing either.
+            let may_be_skipped = |action: &Action| {
+                !action.key.is_empty() || sides.unit.withheld_messages.contains(&message)
+            };
+            if action_at(sides.machine(), message).is_some_and(may_be_skipped) {
+                cases.push(Case::Skipped(message));
+            }
+        }
+        cases.push(Case::Offers);
+        cases
     }
 
     /// The result of all cases. A model shows a difference only if the mapping is certain: it is
     /// the only plausible one, complete and consistent.
-    fn all(&mut self, cases: &[Case], is_only_mapping: bool) -> Result<Sameness, Stop> {
+    fn all_cases(&mut self, sides: &Sides<'_>, certainty: Certainty) -> Result<Sameness, Stop> {
         // All cases are encoded first, so that a refusal wastes no work of the solver.
         let mut encoded = Vec::new();
-        for case in cases.iter().copied() {
+        for case in self.cases(sides) {
             let mut encoder = Encoder::new(self.declarations, Approximation::Over, self.span);
-            let conditions = self.sides.conditions(&mut encoder, case)?;
+            let conditions = sides.conditions(&mut encoder, case)?;
             encoded.push((case, encoder, conditions));
         }
-        let is_certain = is_only_mapping
-            && self.is_mapping_complete()
+        let is_certain = certainty == Certainty::Certain
+            && is_mapping_complete(sides)
+            && are_hints_complete(sides)
             && encoded.iter().all(|(_, _, conditions)| conditions.is_consistent());
         let mut sameness = Sameness::Equal;
         for (case, encoder, conditions) in encoded {
@@ -228,7 +336,7 @@ impl Comparison<'_, '_> {
             }
             let mut encoder = Encoder::new(self.declarations, Approximation::Under, self.span);
             // The unrolled loops may be too large. Then the case stays undecided.
-            let Ok(conditions) = self.sides.conditions(&mut encoder, case) else { continue };
+            let Ok(conditions) = sides.conditions(&mut encoder, case) else { continue };
             if let Some(refuted) = decision::refuted(self.solver, &encoder, &conditions)? {
                 return Ok(Sameness::Differs(self.mismatch(case, refuted)));
             }
@@ -241,10 +349,45 @@ impl Comparison<'_, '_> {
         let occasion = match case {
             Case::Function { compiled, .. } => Occasion::Call(system[compiled].name.to_string()),
             Case::Start => Occasion::Start,
-            Case::Event(None) => Occasion::Boot,
-            Case::Event(Some(message)) => Occasion::Message(system[message].name.to_string()),
+            Case::Event(None) | Case::Skipped(None) => Occasion::Boot,
+            Case::Event(Some(message)) | Case::Skipped(Some(message)) => {
+                Occasion::Message(system[message].name.to_string())
+            }
             Case::Offers => Occasion::Between,
         };
         Mismatch { occasion, aspect: condition.aspect.clone(), span: condition.span }
     }
+}
+
+/// Whether each memory that matters has a place, and each variable that changes and each group
+/// belongs to a class. Otherwise a model may give one side a value that the other side rules out.
+fn is_mapping_complete(sides: &Sides<'_>) -> bool {
+    let is_mapped = |place: Place| sides.mapping.values().any(|mapped| *mapped == place);
+    let needs_place =
+        |id: &NodeId| sides.element(*id).is_some() || sides.sub_processes.contains_key(id);
+    let mut groups = (0..sides.machine().groups.len() as u32).map(GroupId);
+    let mut updated =
+        sides.updated().into_iter().filter(|id| Some(*id) != sides.record_of_halting());
+    sides.mapping.iter().all(|(id, place)| *place != Place::Nowhere || !needs_place(id))
+        && updated.all(|var| is_mapped(Place::Variable(var)))
+        && groups.all(|group| is_mapped(Place::Group(group)))
+}
+
+/// Whether the hints say all that lowering knew: each hint has given an exact unit, and no class
+/// can become two kinds of machine at one message.
+fn are_hints_complete(sides: &Sides<'_>) -> bool {
+    let is_complete = |(id, units): (&NodeId, &Vec<Unit<'_>>)| {
+        let Place::Group(group) = sides.mapping[id] else { return false };
+        let is_rival = |one: &Unit<'_>, other: &Unit<'_>| {
+            std::ptr::eq(one.graph, other.graph)
+                && !one.first_messages.is_disjoint(&other.first_messages)
+        };
+        units.len() == sides.machine()[group].hints.spawns.len()
+            && units.iter().all(|unit| unit.is_exact)
+            && units
+                .iter()
+                .enumerate()
+                .all(|(at, one)| !units[..at].iter().any(|it| is_rival(one, it)))
+    };
+    sides.unit.is_exact && sides.sub_processes.iter().all(is_complete)
 }

@@ -32,8 +32,8 @@ pub use compile::{
     analyse_with_whole_library, check, is_proof_warning, warnings_to_run,
 };
 pub use evc_spec::{
-    Analysis, FewerPasses, Silent, as_written, constructors, lower, lower_observed, runnable,
-    runnable_by_definition,
+    Analysis, FewerPasses, Silent, as_written, constructors, kept_records, lower, lower_observed,
+    runnable, runnable_by_definition,
 };
 pub use files::Files;
 pub use include::format;

@@ -23,6 +23,7 @@ pub mod borrows;
 pub mod expr;
 pub mod frames;
 mod hazards;
+pub mod hints;
 mod ids;
 pub mod in_place;
 pub mod locals;

@@ -6,6 +6,7 @@ use evc_base::Span;
 use smol_str::SmolStr;
 
 use crate::expr::{Expr, ExprKind, Pat, Primitive, Shape};
+use crate::hints::Hints;
 pub use crate::ids::{
     FunctionId, GroupId, LocalId, MachineId, MessageId, ParamId, ProcedureId, VarId,
 };
@@ -445,6 +446,8 @@ pub struct Group {
     pub parts: Vec<PartName>,
     /// The kinds of machines in it.
     pub machines: Vec<MachineId>,
+    /// The classes that these machines stand for.
+    pub hints: Hints,
 }
 
 /// The trigger of an action.

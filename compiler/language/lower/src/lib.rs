@@ -113,10 +113,17 @@ impl Passes {
     /// The passes for users: all, but with the verifier only at the end.
     const USUAL: Self = Self { verify: false, ..Self::ALL };
 
+    /// The passes of [`lower_as_written`].
+    pub const AS_WRITTEN: Self = Self {
+        sublists: true,
+        simplify: ir::simplify::Passes { readable: true, ..Self::USUAL.simplify },
+        ..Self::USUAL
+    };
+
     /// The passes for proofs. A mistake in the keys for sharing must not turn a claim into the code
     /// that it speaks of, or affect both sides of a comparison. The provers know a fold by the
     /// elements of its list, so that list has to stay as the text has it.
-    const FOR_PROOFS: Self = Self {
+    pub const FOR_PROOFS: Self = Self {
         merge: false,
         stored_layout: false,
         simplify: ir::simplify::Passes { projections: false, ..Self::USUAL.simplify },
@@ -172,9 +179,7 @@ pub fn lower_as_written(
     records: &[Vec<SmolStr>],
 ) -> Result<System, Vec<Diagnostic>> {
     let extras = Extras { kept: records, ..Extras::default() };
-    let simplify = ir::simplify::Passes { readable: true, ..Passes::USUAL.simplify };
-    let passes = Passes { simplify, sublists: true, ..Passes::USUAL };
-    lower_all(hir, file, &passes, extras).map(|(system, _)| system)
+    lower_all(hir, file, &Passes::AS_WRITTEN, extras).map(|(system, _)| system)
 }
 
 /// The wishes of a caller beside the main class.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use evc_base::Span;
 use evc_hir as hir;
+use evc_ir::hints::SpawnHint;
 use evc_ir::{self as ir, Expr, ExprKind, GroupId, MachineId, Ty, VarId};
 use smol_str::SmolStr;
 
@@ -89,11 +90,13 @@ impl<'a> Lowering<'a> {
         });
         let scope = Scope::new(slots.collect(), yields);
         let args = capture.args.into_iter().map(|(_, arg)| arg).collect();
-        if let Some(known) = self.spawned.get(&key) {
-            return Ok((*known, args));
+        let known = self.spawned.get(&key).copied();
+        let id = known.unwrap_or_else(|| self.reserve(self.owner_name(env, ANONYMOUS)));
+        let hint = SpawnHint { class: code.span, machine: id, captures: capture.captured };
+        self.scope().group_mut(spawner.group).hints.add_spawn(hint);
+        if known.is_some() {
+            return Ok((id, args));
         }
-        let name = self.owner_name(env, ANONYMOUS);
-        let id = self.reserve(name);
         self.spawned.insert(key, id);
         self.with_own(own, |this| {
             this.machine(id, this.class_name(env), scope, code.span, |this| {

@@ -78,6 +78,35 @@ pub fn lower_with_functions(
     lower_all(hir, file, &Passes::FOR_PROOFS, Extras { observed, functions, kept: &[] })
 }
 
+/// The way in which the pure functions of a system were lowered.
+#[derive(Clone, Copy, Debug)]
+pub struct Method<'a> {
+    /// The passes.
+    pub passes: Passes,
+    /// The records whose functions are kept, as for [`crate::lower_as_written`].
+    pub kept: &'a [Vec<SmolStr>],
+}
+
+impl Method<'_> {
+    /// The method of [`lower_with_functions`].
+    pub const FOR_PROOFS: Self = Self { passes: Passes::FOR_PROOFS, kept: &[] };
+}
+
+/// Like [`lower_with_functions`] without observations, but by another method. The functions then
+/// have the same loops as those of a system that was lowered by that method.
+///
+/// # Errors
+/// As [`crate::lower`].
+pub fn lower_functions(
+    hir: &Hir,
+    file: &str,
+    functions: &[Function],
+    Method { passes, kept }: Method<'_>,
+) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
+    let passes = Passes { merge: false, ..passes };
+    lower_all(hir, file, &passes, Extras { observed: &[], functions, kept })
+}
+
 impl<'a> Lowering<'a> {
     /// Adds functions to the system, and returns their ids.
     pub(crate) fn further_functions(

@@ -34,6 +34,8 @@ const SWITCHES: [Switch; 7] = [
 pub struct FewerPasses {
     /// The message automata.
     pub system: System,
+    /// The passes with which they were lowered.
+    pub passes: Passes,
     /// The names of the passes that had to run for this specification.
     pub kept: Vec<&'static str>,
 }
@@ -46,15 +48,14 @@ impl FewerPasses {
             let found = Storage::of(system, &analysis.sources);
             found.shape == expected.shape && found.description == expected.description
         };
-        let mut passes = Passes::ALL;
-        let mut result = Self { system: usual.clone(), kept: Vec::new() };
+        let mut result = Self { system: usual.clone(), passes: Passes::ALL, kept: Vec::new() };
         for Switch { name, off } in SWITCHES {
-            let mut fewer = passes;
+            let mut fewer = result.passes;
             off(&mut fewer);
             let lowered = evc_lower::lower_with(&analysis.hir, &usual.file, &fewer);
             match lowered.map(|system| System { version: usual.version, ..system }) {
                 Ok(system) if stores_the_same(&system) => {
-                    passes = fewer;
+                    result.passes = fewer;
                     result.system = system;
                 }
                 // An error also means that the pass is needed: a `carry` may fit only after it.

@@ -4,6 +4,7 @@
 use evc_ir::storage::Storage;
 use evc_ir::{Machine, System, in_place};
 use evc_lower::lower_as_written;
+use smol_str::SmolStr;
 
 use crate::Analysis;
 
@@ -13,6 +14,16 @@ use crate::Analysis;
 /// A kept function may read a variable that its inlined code would not, and so change the stored
 /// states. The result then has the functions of `usual`.
 pub fn as_written(analysis: &Analysis, usual: &System) -> System {
+    let lowered = lower_as_written(&analysis.hir, &usual.file, &kept_records(usual));
+    // An error means that a function has to be inlined, for example to show who signs in it.
+    let kept = lowered.ok().map(|it| with_public_names(it, usual));
+    let kept = kept.filter(|system| has_same_interface(analysis, system, usual));
+    kept.unwrap_or_else(|| usual.clone())
+}
+
+/// Lists the records whose functions [`as_written`] keeps, each by the names of its fields. They
+/// are the records in the variables that are updated in place.
+pub fn kept_records(usual: &System) -> Vec<Vec<SmolStr>> {
     let mut records = Vec::new();
     for var in in_place::variables(usual) {
         usual.any_type(&usual[usual.root][var].ty, &mut |part| {
@@ -20,11 +31,7 @@ pub fn as_written(analysis: &Analysis, usual: &System) -> System {
             false
         });
     }
-    let lowered = lower_as_written(&analysis.hir, &usual.file, &records);
-    // An error means that a function has to be inlined, for example to show who signs in it.
-    let kept = lowered.ok().map(|it| with_public_names(it, usual));
-    let kept = kept.filter(|system| has_same_interface(analysis, system, usual));
-    kept.unwrap_or_else(|| usual.clone())
+    records
 }
 
 /// A system with the version of `usual`, and with its names for the components of tuples. These

@@ -21,7 +21,7 @@ pub use configuration::{
     Client, Configuration, Forgotten, Initial, Override, UNRECOGNISED, Value, key, string,
 };
 pub use fewer_passes::FewerPasses;
-pub use in_place::as_written;
+pub use in_place::{as_written, kept_records};
 pub use novelty::{Novelty, novelties};
 pub use silent::Silent;
 

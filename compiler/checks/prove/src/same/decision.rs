@@ -86,7 +86,10 @@ pub(super) fn refuted<'c>(
 fn sweep(prover: &mut Prover<'_>, defined: &[Loop], compiled: &[Loop]) -> io::Result<()> {
     for one in defined {
         for other in compiled {
-            if one.depth != other.depth || one.ty != other.ty || one.step == other.step {
+            let has_same_variables = one.is_closure == other.is_closure
+                && one.depth == other.depth
+                && one.ty == other.ty;
+            if !has_same_variables || one.step == other.step {
                 continue;
             }
             let both = one.path.and(&other.path);

@@ -3,6 +3,7 @@
 //! The equations refer to earlier events only through what [`Memory`](super::graph::Memory)
 //! describes: the states after the previous event, the last bag that was not empty, or whether a
 //! class has ended. Here this memory is an input, given as a bag or a boolean for each such class.
+//! The values that the sub-processes of a `>>=` produce are an input, too.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -11,10 +12,12 @@ use evc_hir::StateKind;
 use evc_ir::{FunctionId, MessageId, Ty};
 
 use crate::claim::Translated;
+use crate::same::action::GroupBehaviour;
 use crate::same::frame::Frame;
 use crate::same::graph::{Form, Graph, NodeId, Pure};
 use crate::same::operations::Operand;
 use crate::same::symbolic::{Encoder, Function, Value};
+use crate::same::unit::{Component, Part};
 use crate::term::Term;
 
 /// The memory of each class that has one.
@@ -31,7 +34,8 @@ pub(super) struct Status {
     /// Whether it will never produce again.
     pub(super) halted: Vec<Term>,
     /// Whether the process needs its values: it has not halted, and is the main class, offers an
-    /// action, or is an input of a live class. No other class has any effect, now or later.
+    /// action, is observed, or is an input of a live class. No other class has any effect, now or
+    /// later.
     pub(super) live: Vec<Term>,
 }
 
@@ -50,21 +54,45 @@ pub(super) struct Classes<'a> {
     pub(super) functions: &'a [FunctionId],
     /// A frame for these functions.
     pub(super) frame: Frame<'a>,
+    /// The values that have started this sub-process and those around it, the outermost first.
+    pub(super) starting_values: Vec<Value<'a>>,
+    /// For each `>>=`, what its sub-processes do at the event.
+    pub(super) sub_processes: BTreeMap<NodeId, GroupBehaviour<'a>>,
 }
 
 impl<'a> Classes<'a> {
-    fn loc(&self) -> Value<'a> {
+    pub(super) fn loc(&self) -> Value<'a> {
         Value::Term(Ty::Loc, self.frame.event.loc.clone())
     }
 
     /// `f loc(e) x1 … xn`
-    fn apply(
+    pub(super) fn apply(
         &self,
         encoder: &mut Encoder<'a>,
         pure: Pure,
         args: &[Value<'a>],
     ) -> Translated<Value<'a>> {
-        self.frame.invoke(encoder, self.functions[pure.0], [&[self.loc()], args].concat())
+        let args = [&[self.loc()], &self.starting_values[..], args].concat();
+        self.frame.invoke(encoder, self.functions[pure.0], args)
+    }
+
+    /// The same classes inside the sub-process that a value starts. Only their pure functions can
+    /// be used.
+    pub(super) fn started_by(&self, value: Value<'a>) -> Self {
+        Self { starting_values: [&self.starting_values[..], &[value]].concat(), ..self.clone() }
+    }
+
+    /// The value of a part of a variable around the sub-process.
+    pub(super) fn part(&self, encoder: &mut Encoder<'a>, part: &Part) -> Translated<Value<'a>> {
+        let mut value = self.apply(encoder, part.variable, &[])?;
+        for component in &part.components {
+            let mut components = encoder.components(&value);
+            value = match *component {
+                Component::At(index) => components.swap_remove(index),
+                Component::From(index) => Value::Tuple(components.split_off(index).into()),
+            };
+        }
+        Ok(value)
     }
 
     /// The memory of a class before the first event.
@@ -77,6 +105,7 @@ impl<'a> Classes<'a> {
             Form::State { init, .. } => Value::one(self.apply(encoder, init, &[])?),
             Form::Feedback { .. } | Form::Prior => Value::empty(),
             Form::Until | Form::Once => Value::bool(Term::new(false)),
+            Form::Delegate(_) => Value::bool(Term::new(true)),
             _ => panic!("other classes have no memory"),
         })
     }
@@ -113,6 +142,7 @@ impl<'a> Classes<'a> {
                 }
                 Form::Until | Form::Once => encoder.truth(&memories[&id])?.or(&inputs[0]),
                 Form::Output(_) => is_first.not(),
+                Form::Delegate(_) => encoder.truth(&memories[&id])?.and(&inputs[0]),
             };
             halted.push(encoder.short(&Ty::Bool, has_halted));
         }
@@ -120,6 +150,9 @@ impl<'a> Classes<'a> {
         live[self.graph.main] = Term::new(true);
         for offer in &self.graph.offers {
             live[offer.class] = live[offer.class].or(&halted[self.graph.main].not());
+        }
+        for observed in &self.graph.observed {
+            live[observed.class] = Term::new(true);
         }
         for (id, node) in self.graph.nodes.iter().enumerate().rev() {
             live[id] = encoder.short(&Ty::Bool, live[id].and(&halted[id].not()));
@@ -145,6 +178,10 @@ impl<'a> Classes<'a> {
             let inputs: Vec<_> = node.inputs.iter().map(|id| reaction.bags[*id].clone()).collect();
             let memory = reaction.memories.get_mut(&id);
             let bag = encoder.under(&status.live[id], |encoder| match memory {
+                Some(memory) if let Some(behaviour) = self.sub_processes.get(&id) => {
+                    *memory = Value::bool(behaviour.ends_childless.clone());
+                    Ok(behaviour.produced.clone())
+                }
                 Some(memory) => self.with_memory(encoder, &node.form, inputs, received, memory),
                 None => self.without_memory(encoder, &node.form, inputs, received),
             })?;
@@ -179,6 +216,32 @@ impl<'a> Classes<'a> {
         Ok(Value::Joined(all.into()))
     }
 
+    /// The instructions with which a machine sends the values of the observed classes to itself.
+    pub(super) fn observations(
+        &self,
+        encoder: &mut Encoder<'a>,
+        before: &Memories<'a>,
+        bags: &[Value<'a>],
+    ) -> Translated<Value<'a>> {
+        let mut all = Vec::new();
+        for observed in &self.graph.observed {
+            let values = match self.graph.nodes[observed.class].form {
+                _ if !observed.is_before => &bags[observed.class],
+                Form::State { kind: StateKind::State, .. } => &before[&observed.class],
+                _ => continue,
+            };
+            let loc = self.loc();
+            let instruction: Function<'a> = Rc::new(move |encoder, body| {
+                let message = encoder.message(observed.message, &body, false)?;
+                Ok(Value::one(Value::Tuple(
+                    [Value::int(Term::int(0)), loc.clone(), message].into(),
+                )))
+            });
+            all.push(encoder.each(values, &instruction)?);
+        }
+        Ok(Value::Joined(all.into()))
+    }
+
     /// The bag of a class that has no memory and has not halted.
     fn without_memory(
         &self,
@@ -207,9 +270,12 @@ impl<'a> Classes<'a> {
             }
             Form::Otherwise => otherwise(encoder, &inputs[0], |_| Ok(inputs[1].clone())),
             Form::Output(function) => self.apply(encoder, function, &[]),
-            Form::Feedback { .. } | Form::State { .. } | Form::Until | Form::Once | Form::Prior => {
-                panic!("these classes have a memory")
-            }
+            Form::Feedback { .. }
+            | Form::State { .. }
+            | Form::Until
+            | Form::Once
+            | Form::Prior
+            | Form::Delegate(_) => panic!("these classes have a memory"),
         }
     }
 

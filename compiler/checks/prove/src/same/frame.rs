@@ -49,12 +49,15 @@ pub(super) struct Frame<'a> {
     pub(super) before: Rc<[Value<'a>]>,
     /// The state variables with the updates so far.
     pub(super) after: Rc<[Value<'a>]>,
+    /// For each group, whether it has no machine now.
+    pub(super) childless: Rc<[Term]>,
     locals: Option<Rc<Binding<'a>>>,
 }
 
 impl<'a> Frame<'a> {
     pub(super) fn new(code: &'a Code<'a>, event: Rc<Event>, state: &[Value<'a>]) -> Self {
-        Self { code, event, before: state.into(), after: state.into(), locals: None }
+        let childless = [].into();
+        Self { code, event, before: state.into(), after: state.into(), childless, locals: None }
     }
 
     fn bind_local(&mut self, id: LocalId, value: Value<'a>) {
@@ -127,7 +130,11 @@ impl<'a> Frame<'a> {
         encoder.term(&value, &expr.ty)
     }
 
-    fn operand(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Translated<Operand<'a, 'a>> {
+    pub(super) fn operand(
+        &self,
+        encoder: &mut Encoder<'a>,
+        expr: &'a Expr,
+    ) -> Translated<Operand<'a, 'a>> {
         Ok(Operand { ty: &expr.ty, value: self.expr(encoder, expr)? })
     }
 
@@ -150,7 +157,10 @@ impl<'a> Frame<'a> {
             ExprKind::SelfLoc => of(self.event.loc.clone()),
             ExprKind::First => of(self.event.is_first.clone()),
             ExprKind::Authentic => of(self.event.is_authentic.clone()),
-            ExprKind::Childless(_) => return refuse(expr.span, "it spawns machines"),
+            ExprKind::Childless(group) => match self.childless.get(group.index()) {
+                Some(is_childless) => of(is_childless.clone()),
+                None => return refuse(expr.span, "a group is tested outside an action"),
+            },
             ExprKind::Local(id) | ExprKind::Lazy(id) => self.local(*id),
             ExprKind::Param(id) => of(encoder.constant(&format!("parameter {}", id.index()), ty)),
             ExprKind::When(id) => self.before[id.index()].clone(),

@@ -3,6 +3,11 @@
 //! Definitions of classes are unfolded until a combinator appears. Its operands that are not
 //! classes, such as the transitions of a state, become pure functions whose first parameter is the
 //! location.
+//!
+//! A sub-process has a graph of its own, because its history begins later. Its pure functions also
+//! take the values that have started it and the sub-processes around it.
+
+mod sub_processes;
 
 use std::collections::BTreeMap;
 
@@ -12,8 +17,9 @@ use evc_hir::{
     ClassForm, Component, DefId, DefKind, Expr, ExprKind, Hir, Local, LocalId, PatKind, StateKind,
     scope,
 };
-use evc_ir::MessageId;
-use evc_lower::observe::Function;
+use evc_ir::hints::Access;
+use evc_ir::{MessageId, System};
+use evc_lower::observe::{Function, Observation};
 use smol_str::SmolStr;
 
 use crate::claim::{Translated, refuse};
@@ -64,6 +70,26 @@ pub(super) enum Form {
     Default(Pure),
     Otherwise,
     Output(Pure),
+    Delegate(Box<Delegation>),
+}
+
+/// A class `X >>= F`, without `X`.
+pub(super) struct Delegation {
+    /// The identity on the values of the class.
+    pub(super) produced: Pure,
+    /// The classes that `F x` can be, as far as the compiled system has machines for them.
+    pub(super) sub_processes: Vec<SubProcess>,
+}
+
+/// The class that `F x` is under some conditions on `x`. All its pure functions take `x`.
+pub(super) struct SubProcess {
+    /// The conditions of the `if`s that lead to the class, each with the value that it has there.
+    pub(super) conditions: Vec<(Pure, bool)>,
+    /// The place of its outermost combinator.
+    pub(super) span: Span,
+    /// The variables that hints name, by the paths that end in them.
+    pub(super) variables: BTreeMap<Vec<Access>, Pure>,
+    pub(super) graph: Graph,
 }
 
 /// The kind of state that a class keeps between events.
@@ -73,6 +99,8 @@ pub(super) enum Memory {
     Flag,
     /// A bag of its values. The function is the identity on these values, and gives their type.
     Bag(Pure),
+    /// Its running sub-processes. The classes around them only see whether there are none.
+    SubProcesses,
 }
 
 /// A class.
@@ -94,20 +122,43 @@ pub(super) struct Offer {
     pub(super) is_deadline: bool,
 }
 
-/// The classes of a specification.
+/// A class whose values the system for a proof sends to itself.
+pub(super) struct Observed {
+    pub(super) class: NodeId,
+    pub(super) message: MessageId,
+    /// Whether the values are the states before the event.
+    pub(super) is_before: bool,
+}
+
+/// The classes of a process or of a sub-process.
 pub(super) struct Graph {
     pub(super) nodes: Vec<Node>,
     pub(super) main: NodeId,
     pub(super) offers: Vec<Offer>,
+    /// The classes that are evaluated at all locations, also after the main class has halted.
+    pub(super) observed: Vec<Observed>,
+    /// For each `>>=` around the graph, the outermost first, the identity on the values that start
+    /// its sub-processes.
+    pub(super) starting_values: Vec<Pure>,
+}
+
+/// The classes of a specification, with the pure functions of all their graphs.
+pub(super) struct Definition {
+    pub(super) process: Graph,
     pub(super) functions: Vec<Function>,
     /// The specification in which the functions are lowered. Its main class is `Null`, so lowering
     /// meets no other class.
     pub(super) hir: Hir,
 }
 
-impl Graph {
-    /// The graph of a specification with this main class.
-    pub(super) fn of(hir: &Hir, main: &Expr) -> Translated<Self> {
+impl Definition {
+    /// Reads a main class and some observed classes. Of the system, only the hints are used.
+    pub(super) fn of(
+        hir: &Hir,
+        main: &Expr,
+        observations: &[Observation<'_>],
+        system: &System,
+    ) -> Translated<Self> {
         let mut copy = hir.clone();
         copy.main = Some(Expr { kind: ExprKind::Null, ty: main.ty, span: main.span });
         copy.enables.clear();
@@ -116,9 +167,11 @@ impl Graph {
         let mut builder = Builder {
             loc: variable(&mut copy, loc_ty, main.span),
             hir: copy,
+            system,
             nodes: Vec::new(),
             functions: Vec::new(),
             shared: BTreeMap::new(),
+            starting_values: Vec::new(),
             name: "main".into(),
         };
         let outermost = Environment::default();
@@ -131,8 +184,18 @@ impl Graph {
             let action = MessageId(enable.action.0);
             offers.push(Offer { action, class, paces, is_deadline: enable.is_deadline });
         }
+        let mut observed = Vec::new();
+        for (number, observation) in (hir.messages.len() as u32..).zip(observations) {
+            let class = builder.class(observation.class, &outermost, Vec::new())?;
+            observed.push(Observed {
+                class,
+                message: MessageId(number),
+                is_before: observation.before,
+            });
+        }
         let Builder { hir, nodes, functions, .. } = builder;
-        Ok(Self { nodes, main, offers, functions, hir })
+        let process = Graph { nodes, main, offers, observed, starting_values: Vec::new() };
+        Ok(Self { process, functions, hir })
     }
 }
 
@@ -144,19 +207,24 @@ fn variable(hir: &mut Hir, ty: TyId, span: Span) -> LocalId {
 }
 
 /// A graph under construction.
-struct Builder {
+struct Builder<'s> {
     hir: Hir,
+    /// The compiled system, whose hints say which sub-processes and variables are needed.
+    system: &'s System,
     /// The variable for the location. A closed expression may contain it.
     loc: LocalId,
     nodes: Vec<Node>,
     functions: Vec<Function>,
     /// The classes of the definitions without parameters.
     shared: BTreeMap<DefId, NodeId>,
+    /// For each `>>=` around the current class, the variable for the value that has started the
+    /// sub-process, with the identity on such values. A closed expression may contain these, too.
+    starting_values: Vec<(LocalId, Pure)>,
     /// The innermost definition of the specification that is being unfolded.
     name: SmolStr,
 }
 
-impl Builder {
+impl Builder<'_> {
     /// The class of an expression that is applied to `args`. These are closed, and in reverse
     /// order.
     fn class(&mut self, expr: &Expr, env: &Environment, mut args: Vec<Expr>) -> Translated<NodeId> {
@@ -173,13 +241,9 @@ impl Builder {
                 self.class(body, &env.with(pat, env.close(value)), args)
             }
             ExprKind::Local(id, instances) => {
-                let binding = env.binding(*id);
-                if !matches!(binding.pat.kind, PatKind::Var(_)) {
+                let Some(value) = self.value_of_local(*id, instances, env) else {
                     return refuse(expr.span, "a class is a part of a value");
-                }
-                let generics = self.hir[*id].scheme.generics.clone();
-                let value =
-                    instance(&mut self.hir.types, &generics, instances, binding.value.clone());
+                };
                 self.class(&value, &Environment::default(), args)
             }
             ExprKind::Global(id, instances) => self.definition(*id, instances, args, expr.span),
@@ -204,6 +268,32 @@ impl Builder {
         }
     }
 
+    /// The closed expression that a variable stands for; `None` if it stands only for a part of
+    /// one, or for a value of an event.
+    fn value_of_local(
+        &mut self,
+        id: LocalId,
+        instances: &[TyId],
+        env: &Environment,
+    ) -> Option<Expr> {
+        let binding = env.binding(id).filter(|it| matches!(it.pat.kind, PatKind::Var(_)))?;
+        let generics = self.hir[id].scheme.generics.clone();
+        Some(instance(&mut self.hir.types, &generics, instances, binding.value.clone()))
+    }
+
+    /// The body of a definition; `None` if it is recursive. A definition of the specification gives
+    /// its name to the following classes.
+    fn unfold(&mut self, id: DefId, instances: &[TyId]) -> Option<Expr> {
+        let def = self.hir[id].clone();
+        if matches!(def.kind, DefKind::LetRec | DefKind::ClassRec) {
+            return None;
+        }
+        if id.0 as usize >= self.hir.library {
+            self.name = def.declared_name().into();
+        }
+        Some(instance(&mut self.hir.types, &def.scheme.generics, instances, def.body))
+    }
+
     fn definition(
         &mut self,
         id: DefId,
@@ -215,15 +305,10 @@ impl Builder {
         if is_shared && let Some(known) = self.shared.get(&id) {
             return Ok(*known);
         }
-        let def = self.hir[id].clone();
-        if matches!(def.kind, DefKind::LetRec | DefKind::ClassRec) {
-            return refuse(span, "a class is recursive");
-        }
         let outer = self.name.clone();
-        if id.0 as usize >= self.hir.library {
-            self.name = def.declared_name().into();
-        }
-        let body = instance(&mut self.hir.types, &def.scheme.generics, instances, def.body);
+        let Some(body) = self.unfold(id, instances) else {
+            return refuse(span, "a class is recursive");
+        };
         let node = self.class(&body, &Environment::default(), args)?;
         self.name = outer;
         if is_shared {
@@ -297,9 +382,14 @@ impl Builder {
                 inputs.push(class);
                 Form::Skip
             }
-            ExprKind::Delegate(..) | ExprKind::ClassRec(..) | ExprKind::Simulated(..) => {
-                return refuse(expr.span, "it spawns machines");
+            ExprKind::Delegate(source, function) => {
+                inputs.push(source);
+                let produced = self.identity(expr);
+                let sub_processes = self.sub_processes(expr.span, source, env.close(function))?;
+                Form::Delegate(Delegation { produced, sub_processes }.into())
             }
+            ExprKind::ClassRec(..) => return refuse(expr.span, "a class is recursive"),
+            ExprKind::Simulated(..) => return refuse(expr.span, "it simulates a location"),
             ExprKind::Local(..)
             | ExprKind::Global(..)
             | ExprKind::Param(_)
@@ -351,6 +441,7 @@ impl Builder {
             Form::State { .. } | Form::Feedback { .. } | Form::Prior => {
                 Some(Memory::Bag(self.identity(expr)))
             }
+            Form::Delegate(_) => Some(Memory::SubProcesses),
             Form::Null
             | Form::Base(_)
             | Form::Verify(_)
@@ -383,9 +474,7 @@ impl Builder {
 
     /// The identity on the values of a class.
     fn identity(&mut self, class: &Expr) -> Pure {
-        let View::Con(Con::Class, &[ty]) = self.hir.types.view(class.ty) else {
-            panic!("a combinator has the type of a class");
-        };
+        let ty = self.hir.value_type(class);
         let value = variable(&mut self.hir, ty, class.span);
         self.pure(vec![self.loc, value], scope::name(&self.hir, value))
     }
@@ -412,7 +501,9 @@ impl Builder {
         self.pure(params, body)
     }
 
-    fn pure(&mut self, params: Vec<LocalId>, body: Expr) -> Pure {
+    /// Adds a pure function. It takes the starting values behind its first parameter, the location.
+    fn pure(&mut self, mut params: Vec<LocalId>, body: Expr) -> Pure {
+        params.splice(1..1, self.starting_values.iter().map(|(variable, _)| *variable));
         self.functions.push(Function { params, body, own: Some(self.loc) });
         Pure(self.functions.len() - 1)
     }

@@ -1,11 +1,11 @@
 //! Refinement mappings: which state variable holds the memory of each class.
 //!
-//! They are guessed from spans, names and types. The solver checks the guess, so a wrong one can
-//! only make a comparison fail.
+//! They are guessed from spans, names and types; the group of a `>>=` comes from the hints. The
+//! solver checks the guess, so a wrong one can only make a comparison fail.
 
 use std::collections::BTreeMap;
 
-use evc_ir::{FunctionId, Machine, StateVar, System, Ty, VarId};
+use evc_ir::{FunctionId, GroupId, Machine, StateVar, System, Ty, VarId};
 
 use crate::same::graph::{Graph, Memory, Node, NodeId};
 
@@ -21,7 +21,10 @@ pub(super) enum Place {
     Variable(VarId),
     /// The memory needs none, because it is always `{()}`, as in a process without a state.
     Unit,
-    /// The memory is a flag that is never set while the process runs, or a bag without an effect.
+    /// The sub-processes of a `>>=` are the machines of a group.
+    Group(GroupId),
+    /// The memory is a flag that is never set while the process runs, a bag without an effect, or
+    /// the sub-processes of a `>>=` that starts none.
     Nowhere,
 }
 
@@ -32,7 +35,7 @@ pub(super) fn element<'a>(
     functions: &[FunctionId],
 ) -> Option<&'a Ty> {
     match memory {
-        Memory::Flag => None,
+        Memory::Flag | Memory::SubProcesses => None,
         Memory::Bag(identity) => Some(&lowered[functions[identity.0]].body.ty),
     }
 }
@@ -58,7 +61,12 @@ pub(super) fn mappings(
     let mut mappings = vec![Mapping::new()];
     for (id, node) in graph.nodes.iter().enumerate() {
         let Some(memory) = node.memory else { continue };
-        let mut candidates = candidates(node, element(memory, lowered, functions), machine);
+        let mut candidates = match memory {
+            Memory::SubProcesses => groups(node, machine),
+            Memory::Flag | Memory::Bag(_) => {
+                candidates(node, element(memory, lowered, functions), machine)
+            }
+        };
         // The copies of a class have one span, as in a text that is included twice. Their variables
         // are usually in the same order.
         let is_copy = |other: &&Node| other.memory.is_some() && other.span == node.span;
@@ -76,6 +84,14 @@ pub(super) fn mappings(
     mappings
 }
 
+/// The groups that a `>>=` may have. A definition that is used twice has one for each use.
+fn groups(node: &Node, machine: &Machine) -> Vec<Place> {
+    let all = (0..).map(GroupId).zip(&machine.groups);
+    let hinted = all.filter(|(_, group)| group.hints.delegations.contains(&node.span));
+    let places: Vec<Place> = hinted.map(|(id, _)| Place::Group(id)).collect();
+    if places.is_empty() { vec![Place::Nowhere] } else { places }
+}
+
 /// The plausible places for the memory of a class: a bag of `element`, or a flag if that is
 /// `None`.
 fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Place> {
@@ -85,7 +101,7 @@ fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Place
     };
     let select = |is_likely: &dyn Fn(&StateVar) -> bool| -> Vec<Place> {
         let vars = (0..).map(VarId).zip(&machine.vars);
-        vars.filter(|(_, var)| fits(var) && is_likely(var))
+        vars.filter(|(_, var)| var.init.is_some() && fits(var) && is_likely(var))
             .map(|(id, _)| Place::Variable(id))
             .collect()
     };

@@ -2,11 +2,11 @@
 //!
 //! Integers have no bounds: each step without an overflow has the same result.
 
-use evc_ir::{Binary, MessageId, Primitive, Ty, Unary};
+use evc_ir::{Binary, MachineId, MessageId, Primitive, Ty, Unary};
 
 use crate::claim::Translated;
 use crate::context::entry;
-use crate::same::symbolic::{Approximation, Direction, Encoder, UNROLLED, Value};
+use crate::same::symbolic::{Approximation, Direction, Encoder, Function, UNROLLED, Value};
 use crate::term::Term;
 
 /// An argument of an operation.
@@ -66,6 +66,19 @@ impl<'a> Encoder<'a> {
         Ok(Value::Term(Ty::Msg, self.function(&name, &[(ty, &body)], &Ty::Msg)))
     }
 
+    /// A new machine of a kind; `None` is the kind of a sub-process for which no machine is known.
+    /// Like a message, it is an opaque value: two are equal if their kinds and arguments are.
+    pub(super) fn machine(
+        &mut self,
+        kind: Option<MachineId>,
+        args: &[Operand<'_, 'a>],
+    ) -> Translated<Value<'a>> {
+        let terms = self.terms(args)?;
+        let typed: Vec<(&Ty, &Term)> = args.iter().map(|arg| arg.ty).zip(&terms).collect();
+        let name = kind.map_or("no machine".to_owned(), |kind| format!("machine {}", kind.index()));
+        Ok(Value::Term(Ty::Msg, self.function(&name, &typed, &Ty::Msg)))
+    }
+
     /// Whether a sequence has no elements.
     pub(super) fn is_empty(&mut self, sequence: &Value<'a>) -> Translated<Term> {
         self.visit()?;
@@ -80,6 +93,10 @@ impl<'a> Encoder<'a> {
                 let no = self.under(&condition.not(), |this| this.is_empty(no))?;
                 condition.choose(&yes, &no)
             }
+            // A broadcast sends something for each element, so it is empty only without elements.
+            Value::Each(ty, source, body) if self.is_never_empty(ty, body)? => {
+                self.sequence(ty)[0].test(source)
+            }
             _ => {
                 let start = Value::bool(Term::new(true));
                 let is_empty =
@@ -90,6 +107,15 @@ impl<'a> Encoder<'a> {
             }
         };
         Ok(self.short(&Ty::Bool, is_empty))
+    }
+
+    /// Whether the body of a loop over a sequence of a type obviously gives at least one element.
+    fn is_never_empty(&mut self, ty: &Ty, body: &Function<'a>) -> Translated<bool> {
+        if self.approximation == Approximation::Under {
+            return Ok(false);
+        }
+        let element = ty.element().expect("a loop goes over elements");
+        self.for_any_argument(element, body, |this, result| Ok(this.is_empty(&result)?.is(false)))
     }
 
     /// Whether a sequence has an element that equals a value.
@@ -119,7 +145,8 @@ impl<'a> Encoder<'a> {
         self.truth(&found)
     }
 
-    fn equal(&mut self, ty: &Ty, one: &Term, other: &Term) -> Term {
+    /// Whether two terms are equal in the sense of `=`.
+    pub(super) fn equal(&mut self, ty: &Ty, one: &Term, other: &Term) -> Term {
         let identical = one.equals(other);
         if self.context.equality_is_identity(ty) {
             return identical;

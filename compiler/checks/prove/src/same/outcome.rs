@@ -50,7 +50,7 @@ pub enum Occasion {
 pub enum Aspect {
     /// Whether a location has a process.
     Placement,
-    /// What a class in the definition of this name remembers.
+    /// What a class in the definition of this name remembers. A `>>=` remembers its sub-processes.
     State(String),
     /// The messages that are sent: their order, delays, destinations, signatures and bodies.
     Messages,

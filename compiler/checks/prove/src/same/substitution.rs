@@ -31,10 +31,9 @@ impl Environment {
         Self(bindings)
     }
 
-    /// The binding of a variable.
-    pub(super) fn binding(&self, id: LocalId) -> &Binding {
-        let found = self.0.iter().rfind(|binding| binding.variables().contains(&id));
-        found.expect("a variable is bound before it is used")
+    /// The binding of a variable. The location and the values of events have none.
+    pub(super) fn binding(&self, id: LocalId) -> Option<&Binding> {
+        self.0.iter().map(|binding| &**binding).rfind(|binding| binding.variables().contains(&id))
     }
 
     /// The expression, wrapped in a `let` for each binding that it uses.

@@ -22,7 +22,7 @@ const SHORT: usize = 40;
 const VISITS_MAX: usize = 400_000;
 
 /// The maximum number of long terms of one case. With more, the solver may need minutes.
-const NAMES_MAX: usize = 2000;
+const NAMES_MAX: usize = 3000;
 
 /// The number of elements up to which a loop is unrolled.
 pub(super) const UNROLLED: usize = 2;
@@ -88,9 +88,12 @@ pub(super) enum Direction {
     Backward,
 }
 
-/// A fold over an unknown sequence.
+/// A fold over an unknown sequence, or a function that is used as a value. Its function is a
+/// constant that is named by its body.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) struct Loop {
+    /// Whether it is a function of one argument, and not the step of a fold.
+    pub(super) is_closure: bool,
     /// The number of loops around it. Loops of one depth and type have the same variables.
     pub(super) depth: usize,
     /// The type of its step.
@@ -262,7 +265,7 @@ impl<'a> Encoder<'a> {
     pub(super) fn term(&mut self, value: &Value<'a>, ty: &Ty) -> Translated<Term> {
         let term = match value {
             Value::Term(actual, term) if actual == ty => return Ok(term.clone()),
-            Value::Function(_) => return refuse(self.span, "it uses a function as data"),
+            Value::Function(function) => self.closure(function, ty)?,
             Value::Tuple(parts) => {
                 let types = ty.components().expect("a tuple has the type of a tuple");
                 assert_eq!(parts.len(), types.len(), "a tuple has a part for each component");
@@ -288,6 +291,47 @@ impl<'a> Encoder<'a> {
             }
         };
         Ok(self.short(ty, term))
+    }
+
+    /// The term of a function of a type.
+    fn closure(&mut self, function: &Function<'a>, ty: &Ty) -> Translated<Term> {
+        let Ty::Function(from, to) = ty else { panic!("a function has the type of a function") };
+        // Two such constants may differ in a model, although the functions are equal.
+        self.restrict(&Term::new(false));
+        let body = self.for_any_argument(from, function, |this, result| this.term(&result, to))?;
+        let depth = self.depth;
+        let step = self.constant(&format!("closure {depth} {body}"), ty);
+        let path = self.path.clone();
+        self.add_loop(Loop {
+            is_closure: true,
+            depth,
+            ty: ty.clone(),
+            step: step.clone(),
+            body,
+            path,
+        });
+        Ok(step)
+    }
+
+    fn add_loop(&mut self, found: Loop) {
+        if !self.loops.contains(&found) {
+            self.loops.push(found);
+        }
+    }
+
+    /// Examines the result of a function for an arbitrary argument of a type.
+    pub(super) fn for_any_argument<T>(
+        &mut self,
+        ty: &Ty,
+        function: &Function<'a>,
+        examine: impl FnOnce(&mut Self, Value<'a>) -> Translated<T>,
+    ) -> Translated<T> {
+        let argument = self.constant(&format!("element {}", self.depth), ty);
+        self.depth += 1;
+        let result = function(self, Value::Term(ty.clone(), argument))?;
+        let examined = examine(self, result)?;
+        self.depth -= 1;
+        Ok(examined)
     }
 
     /// The concatenation of the results of a function for the elements of a sequence.
@@ -413,10 +457,8 @@ impl<'a> Encoder<'a> {
         if is_append {
             result = start.equals(&nil.build([])).choose(source, &result);
         }
-        let found = Loop { depth, ty: step_ty, step, body, path: self.path.clone() };
-        if !self.loops.contains(&found) {
-            self.loops.push(found);
-        }
+        let path = self.path.clone();
+        self.add_loop(Loop { is_closure: false, depth, ty: step_ty, step, body, path });
         Ok(nil.test(source).choose(start, &result))
     }
 }

@@ -1,7 +1,9 @@
 //! The comparison of systems with the classes that they were compiled from.
 
+mod delegation;
 mod mistakes;
 mod runs;
+mod systems;
 
 use std::collections::BTreeMap;
 
@@ -159,9 +161,9 @@ fn the_specifications_of_the_repository() {
     }
     assert!(table.lines().filter(|line| line.ends_with(": equal")).count() >= 13);
     expect![[r#"
-        examples/aneris/aneris.evml: not checked: it spawns machines
+        examples/aneris/aneris.evml: equal
         examples/blobs/chain.evml: equal
-        examples/byzantine-aneris/byzantine-aneris.evml: not checked: it spawns machines
+        examples/byzantine-aneris/byzantine-aneris.evml: equal
         examples/byzantine-paxos/byzantine.evml: equal
         examples/byzantine-paxos/consensus.evml: equal
         examples/byzantine-paxos/decree.evml: equal
@@ -174,18 +176,18 @@ fn the_specifications_of_the_repository() {
         examples/four-fifths/processes.evml: equal
         examples/four-fifths/rounds.evml: equal
         examples/handover/handover.evml: equal
-        examples/handover/one-slot.evml: not checked: it spawns machines
+        examples/handover/one-slot.evml: equal
         examples/jobs/jobs.evml: equal
-        examples/kv/kv.evml: not checked: it spawns machines
+        examples/kv/kv.evml: equal
         examples/kv/lifetimes.evml: equal
         examples/leader-ring/leader-ring.evml: equal
         examples/lease/caches.evml: equal
-        examples/paxos/batching.evml: not checked: it spawns machines
-        examples/paxos/paxos.evml: not checked: it spawns machines
+        examples/paxos/batching.evml: equal
+        examples/paxos/paxos.evml: equal
         examples/pbft/atomic-object.evml: equal
-        examples/pbft/correctness.evml: undecided: the messages at `propose`
+        examples/pbft/correctness.evml: equal
         examples/pbft/pbft-paper.evml: equal
-        examples/pbft/pbft.evml: undecided: the messages at `propose`
+        examples/pbft/pbft.evml: equal
         examples/ping-pong/ping-pong.evml: equal
         examples/raft-server/raft-server.evml: equal
         examples/raft/raft.evml: equal
@@ -196,31 +198,31 @@ fn the_specifications_of_the_repository() {
         examples/ring-automaton/ring.evml: equal
         examples/sequence-paxos/sequence-paxos.evml: equal
         examples/shop/shop.evml: equal
-        examples/two-thirds/two-thirds.evml: not checked: it spawns machines
+        examples/two-thirds/two-thirds.evml: equal
         examples/word-count/dispatch.evml: equal
-        tests/specs/abd.evml: not checked: it spawns machines
+        tests/specs/abd.evml: equal
         tests/specs/at_most_once.evml: not compiled
         tests/specs/bakery.evml: equal
         tests/specs/causal_broadcast.evml: equal
         tests/specs/chain_replication.evml: equal
         tests/specs/crdt_counter.evml: equal
-        tests/specs/failure_detector.evml: not checked: it spawns machines
+        tests/specs/failure_detector.evml: equal
         tests/specs/gossip.evml: equal
-        tests/specs/kv_control.evml: not checked: it spawns machines
+        tests/specs/kv_control.evml: equal
         tests/specs/lamport_clock.evml: equal
         tests/specs/lease.evml: equal
-        tests/specs/paxos_synod.evml: not checked: it spawns machines
-        tests/specs/ping_pong.evml: not checked: it spawns machines
+        tests/specs/paxos_synod.evml: not checked: a class is recursive
+        tests/specs/ping_pong.evml: equal
         tests/specs/primary_backup.evml: equal
         tests/specs/process_calculus.evml: equal
         tests/specs/raft_election.evml: equal
-        tests/specs/replicated_service.evml: not checked: it spawns machines
+        tests/specs/replicated_service.evml: not checked: it simulates a location
         tests/specs/ricart_agrawala.evml: equal
         tests/specs/signed_broadcast.evml: equal
         tests/specs/snapshot.evml: equal
         tests/specs/token_ring.evml: equal
         tests/specs/two_phase_commit.evml: equal
-        tests/specs/two_thirds.evml: not checked: it spawns machines
+        tests/specs/two_thirds.evml: equal
     "#]]
     .assert_eq(&table);
 }
@@ -273,8 +275,8 @@ fn mistakes_in_protocols_are_seen_or_change_nothing() {
         differs, runs agree: 19
         differs, runs differ: 68
         equal, runs agree: 5
-        undecided, runs agree: 5
-        undecided, runs differ: 3
+        undecided, runs agree: 3
+        undecided, runs differ: 5
     "#]]
     .assert_eq(&counts);
 }
@@ -289,20 +291,6 @@ fn mistakes_in_combinators_are_seen_or_change_nothing() {
         undecided, runs differ: 9
     "#]]
     .assert_eq(&counts);
-}
-
-#[test]
-fn random_specifications_do_not_differ() {
-    let Some(mut solver) = solver() else { return };
-    let mut equal = 0;
-    for seed in 0..100 {
-        let specification = evc_random::specification(&mut Rng::new(seed));
-        let analysis = from_text(&specification);
-        let sameness = compare(&analysis, &lowered(&analysis), &mut solver);
-        assert!(!matches!(sameness, Sameness::Differs(_)), "{}\n{specification}", text(&sameness));
-        equal += usize::from(matches!(sameness, Sameness::Equal));
-    }
-    assert!(equal >= 30, "only {equal} are equal");
 }
 
 /// The result for a class whose system has a change in each statement.

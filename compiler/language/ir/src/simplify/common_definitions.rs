@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use smol_str::SmolStr;
 
 use super::ANONYMOUS;
-use crate::expr::{Expr, ExprKind, Pat};
+use crate::expr::{Expr, ExprKind, Pat, Primitive};
 use crate::locals;
 use crate::system::{Action, Local, LocalId, Stmt, StmtKind};
 use crate::ty::Ty;
@@ -67,7 +67,8 @@ impl Definitions {
 
     /// Replaces subexpressions by locals that already hold their values.
     fn expr(&mut self, expr: &mut Expr, known: &mut Vec<(Expr, Pat)>) {
-        if expr.is_atomic() {
+        // The pass `generators` recognises a loop that begins with the literal empty map.
+        if expr.is_atomic() || matches!(expr.kind, ExprKind::Primitive(Primitive::MapEmpty, _)) {
             return;
         }
         let local = known.iter().find_map(|(value, pat)| match pat {

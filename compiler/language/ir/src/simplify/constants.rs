@@ -9,6 +9,7 @@
 use std::collections::BTreeMap;
 
 use crate::expr::{Expr, ExprKind};
+use crate::hints::CapturedValue;
 use crate::system::{MachineId, StmtKind, System, VarId};
 use crate::visit;
 
@@ -50,6 +51,12 @@ pub fn run(system: &mut System) {
         inits.for_each(|init| visit::each_mut(init, &mut fix));
         for action in &mut machine.actions {
             visit::each_in_action_mut(action, &mut fix);
+        }
+        for group in system.machines.iter_mut().flat_map(|machine| &mut machine.groups) {
+            group.hints.replace_arguments(id, |argument| {
+                let fixed = (argument == var).then(|| CapturedValue::Fixed(value.clone()));
+                Some(fixed.unwrap_or(CapturedValue::Argument(argument)))
+            });
         }
     }
 }

@@ -87,6 +87,76 @@ fn keyed(system: &System, machine: &Machine, action: &Action) -> Option<Action> 
     Some(Action { pattern, locals, key, ..action.clone() })
 }
 
+/// The argument of a machine that it passes as the argument `arg` to all machines of a kind in a
+/// group.
+pub fn inherited_argument(
+    parent: &Machine,
+    id: GroupId,
+    kind: MachineId,
+    arg: VarId,
+) -> Option<VarId> {
+    let mut given = None;
+    let mut same = true;
+    for action in &parent.actions {
+        visit::each_stmt(&action.body, &mut |stmt| {
+            let StmtKind::Spawn { group, machine, args, .. } = &stmt.kind else { return };
+            if (*group, *machine) != (id, kind) {
+                return;
+            }
+            let passed = args.get(arg.index()).and_then(|value| {
+                argument(parent, value).or_else(|| argument_equal_to(parent, value, action, stmt))
+            });
+            same &= passed.is_some() && (given.is_none() || given == passed);
+            given = passed;
+        });
+    }
+    given.filter(|_| same)
+}
+
+/// The argument of a machine that an expression names.
+fn argument(machine: &Machine, expr: &Expr) -> Option<VarId> {
+    match expr.kind {
+        ExprKind::When(var) if var.index() < machine.arguments() => Some(var),
+        _ => None,
+    }
+}
+
+/// The argument of a machine that equals a local, by a condition around a statement.
+fn argument_equal_to(
+    machine: &Machine,
+    local: &Expr,
+    action: &Action,
+    stmt: &Stmt,
+) -> Option<VarId> {
+    if !matches!(local.kind, ExprKind::Local(_)) || has_bag(&local.ty) {
+        return None;
+    }
+    let mut found = None;
+    visit::each_stmt(&action.body, &mut |outer| {
+        let StmtKind::If(condition, yes, _) = &outer.kind else { return };
+        let Some(argument) = equated(machine, condition, local) else { return };
+        visit::each_stmt(yes, &mut |inner| {
+            if std::ptr::eq(inner, stmt) {
+                found = Some(argument);
+            }
+        });
+    });
+    found
+}
+
+/// The argument of a machine that a conjunction equates with a local.
+fn equated(machine: &Machine, condition: &Expr, local: &Expr) -> Option<VarId> {
+    match &condition.kind {
+        ExprKind::And(a, b) => equated(machine, a, local).or_else(|| equated(machine, b, local)),
+        _ if let Some(parts) = neither(condition) => {
+            parts.iter().find_map(|part| equated(machine, part, local))
+        }
+        ExprKind::Binary(Binary::Equal, a, b) if a.is_same(local) => argument(machine, b),
+        ExprKind::Binary(Binary::Equal, a, b) if b.is_same(local) => argument(machine, a),
+        _ => None,
+    }
+}
+
 struct Scope<'a> {
     system: &'a System,
     machine: &'a Machine,
@@ -171,7 +241,7 @@ impl Scope<'_> {
                 return None;
             }
             let keys = action.key.iter().filter_map(|(arg, value)| {
-                let given = self.given(id, *kind, *arg)?;
+                let given = inherited_argument(machine, id, *kind, *arg)?;
                 Some((given, self.translated(&action.pattern, &action.locals, value)?))
             });
             let keys: Vec<Key> = keys.collect();
@@ -183,66 +253,6 @@ impl Scope<'_> {
         match common {
             Some(keys) if keys.is_empty() => None,
             common => Some(common),
-        }
-    }
-
-    /// The argument of this machine that is passed as the argument `arg` to all machines of a kind
-    /// in a group.
-    fn given(&self, id: GroupId, kind: MachineId, arg: VarId) -> Option<VarId> {
-        let mut given = None;
-        let mut same = true;
-        for action in &self.machine.actions {
-            visit::each_stmt(&action.body, &mut |stmt| {
-                let StmtKind::Spawn { group, machine, args, .. } = &stmt.kind else { return };
-                if (*group, *machine) != (id, kind) {
-                    return;
-                }
-                let passed = args.get(arg.index()).and_then(|value| {
-                    self.argument(value).or_else(|| self.argument_equal_to(value, action, stmt))
-                });
-                same &= passed.is_some() && (given.is_none() || given == passed);
-                given = passed;
-            });
-        }
-        given.filter(|_| same)
-    }
-
-    /// The argument of this machine that an expression names.
-    fn argument(&self, expr: &Expr) -> Option<VarId> {
-        match expr.kind {
-            ExprKind::When(var) if var.index() < self.args => Some(var),
-            _ => None,
-        }
-    }
-
-    /// The argument of this machine that equals a local, by a condition around a statement.
-    fn argument_equal_to(&self, local: &Expr, action: &Action, stmt: &Stmt) -> Option<VarId> {
-        if !matches!(local.kind, ExprKind::Local(_)) || has_bag(&local.ty) {
-            return None;
-        }
-        let mut found = None;
-        visit::each_stmt(&action.body, &mut |outer| {
-            let StmtKind::If(condition, yes, _) = &outer.kind else { return };
-            let Some(argument) = self.equated(condition, local) else { return };
-            visit::each_stmt(yes, &mut |inner| {
-                if std::ptr::eq(inner, stmt) {
-                    found = Some(argument);
-                }
-            });
-        });
-        found
-    }
-
-    /// The argument of this machine that a conjunction equates with a local.
-    fn equated(&self, condition: &Expr, local: &Expr) -> Option<VarId> {
-        match &condition.kind {
-            ExprKind::And(a, b) => self.equated(a, local).or_else(|| self.equated(b, local)),
-            _ if let Some(parts) = neither(condition) => {
-                parts.iter().find_map(|part| self.equated(part, local))
-            }
-            ExprKind::Binary(Binary::Equal, a, b) if a.is_same(local) => self.argument(b),
-            ExprKind::Binary(Binary::Equal, a, b) if b.is_same(local) => self.argument(a),
-            _ => None,
         }
     }
 

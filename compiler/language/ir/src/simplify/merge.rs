@@ -9,6 +9,7 @@ use evc_base::{FileId, Span};
 use smol_str::SmolStr;
 
 use crate::expr::{Expr, Origin};
+use crate::hints::Hints;
 use crate::system::{Action, Machine, MachineId, StmtKind, System};
 use crate::visit;
 
@@ -37,6 +38,7 @@ pub fn run(system: &mut System) {
         let first = same.get(id.index()).copied().unwrap_or_default();
         MachineId(kept.iter().position(|index| *index == first).unwrap_or_default() as u32)
     };
+    pass_hints_on(system, &same);
     let mut index = 0;
     system.machines.retain(|_| {
         index += 1;
@@ -44,6 +46,17 @@ pub fn run(system: &mut System) {
     });
     system.machines.iter_mut().for_each(|machine| renumber(machine, &place));
     system.root = place(system.root);
+}
+
+/// Gives the hints of each machine to the first machine of its class, which replaces it.
+fn pass_hints_on(system: &mut System, same: &[usize]) {
+    for (index, first) in same.iter().copied().enumerate().filter(|(index, first)| index != first) {
+        let both = system.machines.get_disjoint_mut([first, index]);
+        let [kept, merged] = both.expect("these are two machines of the system");
+        for (group, other) in kept.groups.iter_mut().zip(&mut merged.groups) {
+            group.hints.add_all(std::mem::take(&mut other.hints));
+        }
+    }
 }
 
 /// Renumbers the machines that a machine refers to.
@@ -57,6 +70,7 @@ fn renumber(machine: &mut Machine, place: &dyn Fn(MachineId) -> MachineId) {
             }
         }
         group.machines = kinds;
+        group.hints.renumber(|id| Some(place(id)));
     }
     for action in &mut machine.actions {
         visit::each_stmt_mut(&mut action.body, &mut |stmt| {
@@ -93,6 +107,7 @@ fn plain(machine: &Machine) -> Machine {
     for group in &mut machine.groups {
         group.name = SmolStr::default();
         group.parts.clear();
+        group.hints = Hints::default();
     }
     machine.actions = machine.actions.iter().map(unnamed).collect();
     machine

@@ -58,7 +58,7 @@ fn twins(system: &mut System) -> BTreeSet<Twins> {
                 _ if twins.function != callee => true,
                 (Some(ExprKind::SelfLoc), Some(ExprKind::SelfLoc), _) => true,
                 (Some(&ExprKind::Local(own)), Some(&ExprKind::Local(other)), Some(function)) => {
-                    assumed.contains(&Twins { function, own, other })
+                    own == other || assumed.contains(&Twins { function, own, other })
                 }
                 _ => false,
             });

@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 
 use super::merge;
 use crate::expr::{Expr, ExprKind, Pat};
+use crate::hints::CapturedValue;
 use crate::locals;
 use crate::system::{
     Action, GroupId, Local, Machine, MachineId, Stmt, StmtKind, System, Trigger, VarId,
@@ -132,6 +133,7 @@ fn machines(system: &mut System) {
     for machine in &mut system.machines {
         for group in &mut machine.groups {
             group.machines = group.machines.iter().filter_map(|id| new_id(*id)).collect();
+            group.hints.renumber(new_id);
         }
         for action in &mut machine.actions {
             visit::each_stmt_mut(&mut action.body, &mut |stmt| {
@@ -159,7 +161,15 @@ fn vars(system: &mut System) -> bool {
         if let Some(machine) = system.machines.get_mut(index) {
             drop_vars(machine, &unread);
         }
+        let renumbered = |argument: VarId| {
+            let earlier = unread.range(..argument).count() as u32;
+            (!unread.contains(&argument))
+                .then(|| CapturedValue::Argument(VarId(argument.0 - earlier)))
+        };
         for machine in &mut system.machines {
+            for group in &mut machine.groups {
+                group.hints.replace_arguments(id, renumbered);
+            }
             for action in &mut machine.actions {
                 visit::each_stmt_mut(&mut action.body, &mut |stmt| {
                     if let StmtKind::Spawn { machine, args, .. } = &mut stmt.kind

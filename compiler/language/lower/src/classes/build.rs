@@ -210,7 +210,9 @@ impl<'a> Lowering<'a> {
                 };
                 let name = self.owner_name(env, spawned);
                 let class = self.class(class, env)?;
-                Form::Delegate(class, deferred(function), self.scope().group(&name))
+                let group = self.scope().group(&name);
+                self.scope().group_mut(group).hints.delegations.push(expr.span);
+                Form::Delegate(class, deferred(function), group)
             }
             hir::ExprKind::Until(x, y) => {
                 let x = self.class(x, env)?;

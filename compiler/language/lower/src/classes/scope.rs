@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use evc_base::Span;
 use evc_hir::Reset;
+use evc_ir::hints::Hints;
 use evc_ir::{self as ir, Expr, GroupId, PartName, Ty, VarId};
 use smol_str::SmolStr;
 
@@ -168,7 +169,8 @@ impl<'a> Scope<'a> {
     /// A new group.
     pub fn group(&mut self, name: &str) -> GroupId {
         let name = self.group_names.take(name.into());
-        self.groups.push(ir::Group { name, parts: Vec::new(), machines: Vec::new() });
+        let hints = Hints::default();
+        self.groups.push(ir::Group { name, parts: Vec::new(), machines: Vec::new(), hints });
         GroupId(self.groups.len() as u32 - 1)
     }
 

@@ -8,6 +8,7 @@
 use std::rc::Rc;
 
 use evc_hir as hir;
+use evc_ir::hints::{Access, Captured, CapturedValue};
 use evc_ir::{Expr, ExprKind, LocalId, VarId, visit};
 use smol_str::SmolStr;
 
@@ -35,6 +36,10 @@ pub(crate) struct Capture {
     places: Vec<Place>,
     /// The place of the value that is captured next.
     place: Place,
+    /// For a machine, each value that it has captured, also those that need no argument.
+    pub captured: Vec<Captured>,
+    /// The way from the class to the value that is captured next.
+    path: Vec<Access>,
 }
 
 /// A component of a variable's value.
@@ -46,12 +51,20 @@ const REPEATED_MAX: usize = 8;
 
 impl Capture {
     pub fn new(target: Target) -> Self {
-        Self { target, args: Vec::new(), places: Vec::new(), place: Place::default() }
+        Self {
+            target,
+            args: Vec::new(),
+            places: Vec::new(),
+            place: Place::default(),
+            captured: Vec::new(),
+            path: Vec::new(),
+        }
     }
 
     /// The expression for a captured value inside the new part.
     pub fn expr(&mut self, name: &str, expr: Expr) -> Expr {
         if self.is_fixed(&expr) {
+            self.add_hint(|| CapturedValue::Fixed(expr.clone()));
             return expr;
         }
         let ty = expr.ty.clone();
@@ -66,11 +79,40 @@ impl Capture {
             self.places.push(self.place.clone());
             self.args.len() - 1
         }) as u32;
+        self.add_hint(|| CapturedValue::Argument(VarId(place)));
         let kind = match self.target {
             Target::Machine | Target::Elsewhere => ExprKind::When(VarId(place)),
             Target::Function => ExprKind::Local(LocalId(place)),
         };
         Expr::new(kind, ty, span)
+    }
+
+    /// Records the form of the current value inside a machine.
+    fn add_hint(&mut self, value: impl FnOnce() -> CapturedValue) {
+        if self.target == Target::Machine && !self.path.is_empty() {
+            self.captured.push(Captured { path: self.path.clone(), value: value() });
+        }
+    }
+
+    /// Captures the values that are behind one more access.
+    fn behind<T>(&mut self, access: Access, capture: impl FnOnce(&mut Self) -> T) -> T {
+        self.path.push(access);
+        let inside = capture(self);
+        self.path.pop();
+        inside
+    }
+
+    /// Captures the values in one of `count` components.
+    fn in_component<T>(
+        &mut self,
+        index: usize,
+        count: usize,
+        capture: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        self.place.1.push(index);
+        let inside = self.behind(Access::Component { index, is_last: index + 1 == count }, capture);
+        self.place.1.pop();
+        inside
     }
 
     /// The name by which other versions know each argument: the name of its variable, with the
@@ -118,7 +160,7 @@ impl<'a> Lowering<'a> {
         for id in self.free(code).iter() {
             let Some(bound) = env.local(*id).cloned() else { continue };
             capture.place = (Some(*id), Vec::new());
-            let bound = match bound {
+            let bound = capture.behind(Access::Variable(id.0), |capture| match bound {
                 Bound::Value(value) => {
                     Bound::Value(self.capture_value(&self.hir[*id].name, value, capture))
                 }
@@ -128,7 +170,7 @@ impl<'a> Lowering<'a> {
                 Bound::Recursive(code, env) => {
                     Bound::Recursive(code, self.capture(code, &env, capture))
                 }
-            };
+            });
             inside.bind(*id, bound);
         }
         inside
@@ -141,11 +183,10 @@ impl<'a> Lowering<'a> {
         capture: &mut Capture,
     ) -> Value<'a> {
         let all = |this: &mut Self, values: Vec<Value<'a>>, capture: &mut Capture| {
+            let count = values.len();
             let each = |(index, value)| {
-                capture.place.1.push(index);
-                let value = this.capture_value(name, value, capture);
-                capture.place.1.pop();
-                value
+                capture
+                    .in_component(index, count, |capture| this.capture_value(name, value, capture))
             };
             values.into_iter().enumerate().map(each).collect::<Vec<_>>()
         };
@@ -164,10 +205,8 @@ impl<'a> Lowering<'a> {
             Value::Record(ty, parts) => {
                 let fields = ty.fields().expect("it is the type of a record");
                 let field = |(index, (field, part))| {
-                    capture.place.1.push(index);
-                    let part = self.capture_value(field, part, capture);
-                    capture.place.1.pop();
-                    part
+                    let capture_field = |capture: &mut _| self.capture_value(field, part, capture);
+                    capture.in_component(index, fields.len(), capture_field)
                 };
                 let parts = fields.iter().zip(parts).enumerate().map(field).collect();
                 Value::Record(ty, parts)
@@ -183,14 +222,14 @@ impl<'a> Lowering<'a> {
                 let Closure { code, env } = &*closure;
                 Value::Closure(Closure { code, env: self.capture(code, env, capture) }.into())
             }
-            Value::Operator(operator, args) => {
+            Value::Operator(operator, args) => capture.behind(Access::Operand, |capture| {
                 let mut operator = (*operator).clone();
                 if let OperatorKind::Function(_, around) = &mut operator.kind {
                     let inside = std::mem::take(around).into_iter();
                     *around = inside.map(|arg| capture.expr(name, arg)).collect();
                 }
                 Value::Operator(operator.into(), all(self, args, capture))
-            }
+            }),
             Value::Class(class) => Value::Class(self.capture_class(&class, capture).into()),
         }
     }

@@ -37,9 +37,10 @@ pub fn differ(one: &System, other: &System, sources: &SourceMap) -> bool {
                 *number = number.rem_euclid(4);
             }
         }
-        let programs = [one, other].map(|system| {
-            Program::new(system, params.clone(), sources).expect("the parameters fit")
-        });
+        // Random parameters may give two messages one header.
+        let programs = [one, other].map(|system| Program::new(system, params.clone(), sources));
+        let [Ok(first), Ok(second)] = programs else { return false };
+        let programs = [first, second];
         LOCATIONS.into_iter().any(|name| {
             match programs.each_ref().map(|program| program.at(Loc::new(name))) {
                 [Ok(Some(first)), Ok(Some(second))] => differ_later(one, [first, second], &mut rng),

@@ -1,0 +1,180 @@
+//! Reads the sub-processes of `X >>= F`: the classes that `F x` can be, for an unknown `x`.
+//!
+//! `F x` is reduced until a combinator appears. An `if` on the way gives two sub-processes, because
+//! lowering spawns another kind of machine in each branch.
+
+use std::collections::BTreeMap;
+
+use evc_base::Span;
+use evc_hir::{ClassForm, Expr, ExprKind, LocalId, scope};
+use evc_ir::hints::{Access, SpawnHint};
+
+use super::{Builder, Graph, Pure, SubProcess, variable};
+use crate::claim::Translated;
+use crate::same::substitution::Environment;
+
+/// An expression in an environment, applied to closed arguments in reverse order.
+#[derive(Clone)]
+struct Application {
+    expr: Expr,
+    env: Environment,
+    args: Vec<Expr>,
+}
+
+impl<'s> Builder<'s> {
+    /// The sub-processes of the `>>=` at a place. `function` is closed.
+    pub(super) fn sub_processes(
+        &mut self,
+        delegation: Span,
+        source: &Expr,
+        function: Expr,
+    ) -> Translated<Vec<SubProcess>> {
+        let groups = self.system.machines.iter().flat_map(|machine| &machine.groups);
+        let groups = groups.filter(|group| group.hints.delegations.contains(&delegation));
+        let hints: Vec<&'s SpawnHint> = groups.flat_map(|group| &group.hints.spawns).collect();
+        if hints.is_empty() {
+            return Ok(Vec::new());
+        }
+        let identity = self.identity(source);
+        let ty = self.hir.value_type(source);
+        let value = variable(&mut self.hir, ty, source.span);
+        self.starting_values.push((value, identity));
+        let args = vec![scope::name(&self.hir, value)];
+        let start = Application { expr: function, env: Environment::default(), args };
+        let mut found = Vec::new();
+        self.add_sub_processes(start, &[], &hints, &mut found)?;
+        self.starting_values.pop();
+        Ok(found)
+    }
+
+    /// Adds the classes that an application can be, if some conditions have led to it.
+    fn add_sub_processes(
+        &mut self,
+        mut class: Application,
+        conditions: &[(Pure, bool)],
+        hints: &[&SpawnHint],
+        found: &mut Vec<SubProcess>,
+    ) -> Translated<()> {
+        let outer_name = self.name.clone();
+        while let Some(reduced) = self.reduce(&class) {
+            class = reduced;
+        }
+        if let ExprKind::If(condition, yes, no) = &class.expr.kind {
+            let condition = self.constant(condition, &class.env);
+            for (holds, branch) in [(true, yes), (false, no)] {
+                let branch = Application { expr: (**branch).clone(), ..class.clone() };
+                let conditions = [conditions, &[(condition, holds)]].concat();
+                self.add_sub_processes(branch, &conditions, hints, found)?;
+            }
+        } else {
+            // Reading the class refuses what the check does not understand, also without a hint.
+            let graph = self.graph_of_sub_process(&class)?;
+            let span = class.expr.span;
+            let own_hints = hints.iter().filter(|hint| hint.class == span);
+            let variables = self.hinted_variables(&class, own_hints.copied());
+            found.push(SubProcess { conditions: conditions.to_vec(), span, variables, graph });
+        }
+        self.name = outer_name;
+        Ok(())
+    }
+
+    /// Takes one step towards the outermost combinator or function; `None` if there is no step.
+    fn reduce(&mut self, application: &Application) -> Option<Application> {
+        let Application { expr, env, args } = application;
+        let mut args = args.clone();
+        let (expr, env) = match &expr.kind {
+            ExprKind::Apply(function, arg) => {
+                args.push(env.close(arg));
+                ((**function).clone(), env.clone())
+            }
+            ExprKind::Lambda(pat, body) => ((**body).clone(), env.with(pat, args.pop()?)),
+            ExprKind::Let(pat, value, body) => ((**body).clone(), env.with(pat, env.close(value))),
+            ExprKind::Local(id, instances) => {
+                (self.value_of_local(*id, instances, env)?, Environment::default())
+            }
+            ExprKind::Global(id, instances) => {
+                (self.unfold(*id, instances)?, Environment::default())
+            }
+            ExprKind::Form(ClassForm::OnLoc, function) => {
+                args.push(scope::name(&self.hir, self.loc));
+                ((**function).clone(), env.clone())
+            }
+            _ => return None,
+        };
+        Some(Application { expr, env, args })
+    }
+
+    /// Reads a class into a new graph, which shares no class with the current one.
+    fn graph_of_sub_process(&mut self, class: &Application) -> Translated<Graph> {
+        let outer_nodes = std::mem::take(&mut self.nodes);
+        let outer_shared = std::mem::take(&mut self.shared);
+        let main = self.class(&class.expr, &class.env, class.args.clone())?;
+        self.shared = outer_shared;
+        Ok(Graph {
+            nodes: std::mem::replace(&mut self.nodes, outer_nodes),
+            main,
+            offers: Vec::new(),
+            observed: Vec::new(),
+            starting_values: self.starting_values.iter().map(|(_, identity)| *identity).collect(),
+        })
+    }
+
+    /// The variables that some hints name, as far as they can be found around a class.
+    fn hinted_variables<'h>(
+        &mut self,
+        class: &Application,
+        hints: impl Iterator<Item = &'h SpawnHint>,
+    ) -> BTreeMap<Vec<Access>, Pure> {
+        let mut variables = BTreeMap::new();
+        for captured in hints.flat_map(|hint| &hint.captures) {
+            let (path, _) = captured.split_at_last_variable();
+            if !variables.contains_key(path)
+                && let Some(found) = self.follow(class, path)
+            {
+                variables.insert(path.to_vec(), self.constant(&found.expr, &found.env));
+            }
+        }
+        variables
+    }
+
+    /// Follows a path of variables, each of which is free in the value of the one before.
+    fn follow(&mut self, class: &Application, path: &[Access]) -> Option<Application> {
+        let outer_name = self.name.clone();
+        let found = path.iter().try_fold(class.clone(), |value, access| match access {
+            Access::Variable(id) => self.captured_variable(value, LocalId(*id)),
+            Access::Component { .. } | Access::Operand => None,
+        });
+        self.name = outer_name;
+        found
+    }
+
+    /// Finds a variable that a class or a function has captured. For the function `add k` with
+    /// `let add n = \x. x + n`, the variable `n` is found when the call has been reduced.
+    fn captured_variable(&mut self, value: Application, id: LocalId) -> Option<Application> {
+        let mut found = None;
+        let mut next = Some(value);
+        while let Some(current) = next {
+            if current.env.binding(id).is_some()
+                && let Some(expr) = first_use(&current.expr, id)
+            {
+                found = Some(Application { expr, env: current.env.clone(), args: Vec::new() });
+            }
+            next = self.reduce(&current);
+        }
+        found
+    }
+}
+
+/// The first use of a free variable in an expression. A use has the variable's type there.
+fn first_use(expr: &Expr, id: LocalId) -> Option<Expr> {
+    if !expr.free_variables().contains(&id) {
+        return None;
+    }
+    let mut found = None;
+    expr.each(&mut |part| {
+        if found.is_none() && matches!(part.kind, ExprKind::Local(own, _) if own == id) {
+            found = Some(part.clone());
+        }
+    });
+    found
+}
