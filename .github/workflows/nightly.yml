@@ -21,6 +21,7 @@ jobs:
           - campaign log restarts
           - campaign verdicts runs deadlines claims logs
           - campaign proofs
+          - campaign compiled
           - campaign examples
           - simulate --mistakes
     runs-on: ubuntu-24.04

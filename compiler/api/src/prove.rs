@@ -1,12 +1,13 @@
 //! All runs, for any number of processes.
 //!
-//! [`prove`] compares the automaton with its classes, proves the claims by induction, and learns
+//! [`prove`] compares the `compiled` automata with their classes, proves the claims by induction, and learns
 //! lemmas if the specification has no proof. A short search, the `trial`, then looks for a run that
 //! violates a proved claim, and another one for a run that violates a claim without a proof.
 //! [`prove_draft`] first checks the lemmas on simulated `runs`, and can try a part of a proof.
 
 mod breach;
 mod chart;
+mod compiled;
 mod interim;
 mod json;
 mod omissions;
@@ -18,6 +19,7 @@ mod text;
 mod trial;
 mod verdicts;
 
+pub use compiled::{Compared, Lowering};
 pub use evc_prove::{Findings, Judgement, Sameness, Verdict};
 pub use report::{Learned, Report, Section};
 pub use steps::{Draft, Settings, prove, prove_draft, prove_each};

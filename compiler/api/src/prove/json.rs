@@ -16,6 +16,8 @@ struct Proof<'a> {
     #[serde(flatten)]
     verdict: Verdict,
     compiled: Option<Words>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    systems: Vec<System>,
     learned: Option<&'a str>,
     /// The text of the lemmas that a written proof lacks.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -40,6 +42,14 @@ struct Claim<'a> {
     words: Words,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     assumptions: &'a [String],
+}
+
+/// Whether one system is compiled as defined.
+#[derive(Serialize)]
+struct System {
+    system: &'static str,
+    #[serde(flatten)]
+    words: Words,
 }
 
 /// A verdict, and the text after its colon.
@@ -71,6 +81,14 @@ impl Report {
             file: &self.path,
             verdict: Verdict::of(last),
             compiled: compiled.as_deref().map(Words::of),
+            systems: self
+                .systems
+                .iter()
+                .map(|compared| System {
+                    system: compared.lowering.name(),
+                    words: Words::of(&text::sameness(&compared.sameness, &self.sources).1),
+                })
+                .collect(),
             learned: self.learned.as_ref().map(|learned| &*learned.path),
             guessed: self.guessed.as_ref().map(|guessed| &*guessed.text),
             method: self.verdicts.as_ref().and_then(text::method),

@@ -7,6 +7,7 @@ use evc_chart::sequence::Chart;
 use evc_prove::{Findings, Sameness};
 use evc_runtime::trace::Trace;
 
+use super::compiled::{self, Compared};
 use super::interim::Outcome;
 use super::runs::FalseLemma;
 use super::verdicts::Verdicts;
@@ -22,8 +23,11 @@ pub struct Report {
     pub(super) path: String,
     /// The texts of the specification.
     pub(super) sources: SourceMap,
-    /// Whether the automaton does what the classes define, unless the solver was too slow.
+    /// Whether the interpreter's automaton does what the classes define, or else how another
+    /// [system](Self::systems) differs from them. It is `None` if the solver was too slow.
     pub sameness: Option<Sameness>,
+    /// The result for each system, that of the interpreter first.
+    pub(super) systems: Vec<Compared>,
     /// The lemmas that evc has found. The caller may store them.
     pub learned: Option<Learned>,
     /// The lemmas that a written proof lacks. They belong at its end.
@@ -94,7 +98,30 @@ impl Report {
             }
             (None, None, None, None) => unreachable!("a proof gives up, or compares the automaton"),
         }
+        // The line `compiled as defined` has the reason for the interpreter's system.
+        if matches!(self.sameness, Some(Sameness::Equal)) && self.search().is_none() {
+            for omission in self.systems.iter().filter_map(|it| it.omission(&self.sources)) {
+                left_out.add(omission);
+            }
+        }
         left_out
+    }
+
+    /// Returns the result of the comparison with the classes for each system that it has covered.
+    pub fn systems(&self) -> &[Compared] {
+        &self.systems
+    }
+
+    /// Adds the result for a system, or replaces an earlier one.
+    pub(super) fn add_system(&mut self, compared: Compared) {
+        self.systems.retain(|known| known.lowering != compared.lowering);
+        self.systems.push(compared);
+        self.sameness = compiled::decisive(&self.systems).map(|it| it.sameness.clone());
+    }
+
+    /// Returns the answer and the words after `compiled as defined:`, if there are results.
+    pub(super) fn verdict_on_systems(&self) -> Option<(Answer, String)> {
+        (!self.systems.is_empty()).then(|| compiled::verdict(&self.systems, &self.sources))
     }
 
     /// The verdicts of the prover. The [`search`](Self::search) may take them back.
@@ -147,8 +174,7 @@ impl Report {
     pub fn section(&self, section: Section, style: &Style) -> String {
         let palette = &style.palette;
         let text = match section {
-            Section::Sameness => self.sameness.as_ref().map(|sameness| {
-                let (answer, words) = text::sameness(sameness, &self.sources);
+            Section::Sameness => self.verdict_on_systems().map(|(answer, words)| {
                 let line =
                     format!("compiled as defined: {}\n", text::styled(answer, &words, palette));
                 if self.is_only_sameness { self.left_out().text(style) + &line } else { line }
@@ -192,6 +218,7 @@ impl Report {
             path: path.to_owned(),
             sources,
             sameness: None,
+            systems: Vec::new(),
             learned: None,
             guessed: None,
             verdicts: None,

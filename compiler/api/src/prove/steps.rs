@@ -8,11 +8,12 @@ use evc_deduce::Deduction;
 use evc_driver::{Analysis, is_proof_warning, snapshot};
 use evc_ir::System;
 use evc_prove::{
-    Assumption, Control, Findings, Progress, ProveError, Sameness, Solver, Task, Verdict,
+    Assumption, Control, Findings, Progress, ProveError, Refusal, Sameness, Solver, Task, Verdict,
 };
 use evc_reference::Reference;
 use evc_runtime::stack;
 
+use super::compiled::{Compared, Lowering};
 use super::interim::Interim;
 use super::report::{Learned, Report, Section};
 use super::runs::{FalseLemma, RUNS, Runs};
@@ -38,7 +39,7 @@ const FEW_STATES: u64 = 20_000;
 pub struct Settings {
     /// The claims to prove; all if none is named.
     pub check: Vec<String>,
-    /// Whether to check only that the compiled automaton does what the classes define.
+    /// Whether to check only that the compiled automata do what the classes define.
     pub only_same: bool,
     /// The configuration in which to look for a run that violates a claim, proved or not. The
     /// default is the one beside the specification.
@@ -157,8 +158,10 @@ impl Prover<'_> {
         let system = lower(analysis)?;
         // The errors in the proof come before all that takes time.
         let path = proof_path(specification.path());
+        if settings.only_same {
+            return self.compare_alone(&system, &path, report, show);
+        }
         let written = match specification.files.load(&path) {
-            _ if settings.only_same => None,
             Ok(text) => Some(text),
             Err(error) if error.is_not_found() => None,
             Err(error) => return Err(error.into()),
@@ -195,12 +198,12 @@ impl Prover<'_> {
         }
 
         let mut solver = self.start()?;
-        if !draft.is_alone || settings.only_same {
-            let sameness = evc_prove::same(&analysis.hir, &system, &system.file, &mut solver);
-            report.sameness = Some(sameness.map_err(|error| stop(error, analysis))?);
+        if !draft.is_alone {
+            self.compare_programs(&system, report, &mut solver)?;
+            self.compare_proved_system(proof.as_ref(), report, &mut solver)?;
             show(report, Section::Sameness)?;
         }
-        if settings.only_same || matches!(report.sameness, Some(Sameness::Differs(_))) {
+        if matches!(report.sameness, Some(Sameness::Differs(_))) {
             return Ok(());
         }
 
@@ -216,9 +219,14 @@ impl Prover<'_> {
             report.learned = Some(Learned { path: path.clone(), text: text.clone() });
             show(report, Section::Learned)?;
             proof = Some(self.with_proof(&path, &text)?);
+            // The lemmas observe further classes, so the proof is about another system.
+            self.compare_proved_system(proof.as_ref(), report, &mut solver)?;
+            if matches!(report.sameness, Some(Sameness::Differs(_))) {
+                return Ok(show(report, Section::Sameness)?);
+            }
             findings = self.induction(proof.as_ref(), &mut solver)?;
         }
-        if report.sameness.as_ref().is_some_and(|sameness| !matches!(sameness, Sameness::Equal)) {
+        if !report.systems.iter().all(Compared::is_proved) {
             findings.assumed.push(Assumption::CompiledAsDefined);
         }
 
@@ -268,6 +276,82 @@ impl Prover<'_> {
             show(report, Section::Guessed)?;
         }
         Ok(())
+    }
+
+    /// Only compares the systems with the classes, with all variants of a program.
+    fn compare_alone(
+        &self,
+        system: &System,
+        path: &str,
+        report: &mut Report,
+        show: &mut dyn FnMut(&Report, Section) -> Result,
+    ) -> Result<(), Stop> {
+        let mut solver = self.start()?;
+        self.compare_programs(system, report, &mut solver)?;
+        let proof = match self.specification.files.load(path) {
+            Ok(text) => self.with_proof(path, &text).and_then(|mut proof| {
+                leave_out(&mut proof)?;
+                Ok(Some(proof))
+            }),
+            Err(error) if error.is_not_found() => Ok(None),
+            Err(error) => Err(error.into()),
+        };
+        match proof {
+            Ok(proof) => self.compare_proved_system(proof.as_ref(), report, &mut solver)?,
+            // The other systems do not depend on the proof, which may be a draft.
+            Err(_) => report.add_system(self.without_proved_system()),
+        }
+        Ok(show(report, Section::Sameness)?)
+    }
+
+    fn compare_programs(
+        &self,
+        system: &System,
+        report: &mut Report,
+        solver: &mut Solver,
+    ) -> Result<(), Stop> {
+        let analysis = &self.specification.analysis;
+        let all = Compared::of_programs(analysis, system, self.settings.only_same, solver);
+        for compared in all.map_err(|error| stop(error, analysis))? {
+            report.add_system(compared);
+        }
+        Ok(())
+    }
+
+    /// Compares the system that a plain proof is about. The other method reads the classes.
+    fn compare_proved_system(
+        &self,
+        proof: Option<&Analysis>,
+        report: &mut Report,
+        solver: &mut Solver,
+    ) -> Result<(), Stop> {
+        if proof.is_some_and(|it| evc_deduce::applies(&it.hir, &it.sources)) {
+            return Ok(());
+        }
+        let compared = match evc_prove::same_as_proved(&self.task(proof), solver) {
+            Ok(sameness) => Compared { lowering: Lowering::Proof, sameness },
+            Err(ProveError::NotLowered(_)) if self.settings.only_same => {
+                self.without_proved_system()
+            }
+            Err(error) => return Err(stop(error, proof.unwrap_or(&self.specification.analysis))),
+        };
+        // A place in the proof file needs the texts of the proof, which include the others.
+        if let Some(proof) = proof {
+            report.sources = proof.sources.clone();
+        }
+        report.add_system(compared);
+        Ok(())
+    }
+
+    /// The result for the system of a proof that has errors.
+    fn without_proved_system(&self) -> Compared {
+        let main = self.specification.analysis.hir.main.as_ref();
+        let span = main.expect("a specification with a system has a main class").span;
+        let reason = "the proof has errors, which `evc prove` shows without `--same`".to_owned();
+        Compared {
+            lowering: Lowering::Proof,
+            sameness: Sameness::NotChecked(Refusal { span, reason }),
+        }
     }
 
     /// The lemma that a simulated run shows to be false, if there is one.

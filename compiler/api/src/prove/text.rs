@@ -46,10 +46,7 @@ pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> (Answer, String) {
         Sameness::Equal => (Answer::Yes, "proved".to_owned()),
         Sameness::Differs(mismatch) => {
             let place = place(mismatch.span, sources);
-            (
-                Answer::No,
-                format!("violated: {place}: they differ in {mismatch}; please report that"),
-            )
+            (Answer::No, format!("violated: {place}: please report that they differ in {mismatch}"))
         }
         Sameness::Undecided(mismatch) => {
             let place = place(mismatch.span, sources);

@@ -28,7 +28,7 @@ pub struct Arguments {
     /// Check the lemmas on this many simulated runs before the solver starts
     #[arg(long, value_name = "N", default_value_t = Draft::default().runs)]
     runs: u64,
-    /// Only check that the compiled automaton does what the classes define
+    /// Only check that the compiled automata, also of each variant, do what the classes define
     #[arg(long, conflicts_with_all = ["check", "config"])]
     same: bool,
     /// The configuration in which to look for a run that violates a lemma or a claim [default:

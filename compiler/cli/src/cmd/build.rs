@@ -23,6 +23,7 @@ use crate::variant::Variant;
 
 mod client;
 mod confirmation;
+mod validation;
 
 use confirmation::Confirmation;
 
@@ -73,7 +74,8 @@ pub struct Arguments {
     /// The way to make the program; all but the default are named NAME-VARIANT
     #[arg(long, value_enum, default_value = "default")]
     variant: Variant,
-    /// Make the fastest program, for deployment; each build then takes much longer
+    /// Make the fastest program, for deployment; each build then takes much longer. With a solver,
+    /// also prove that its automaton does what the classes define
     #[arg(long)]
     release: bool,
     /// Write the package without compiling it
@@ -176,6 +178,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         }
         Emit::Crate => {
             let module = module_of(&of_variant(rust(&system, &analysis)?));
+            if arguments.release {
+                validation::validate(&analysis, variant, output)?;
+            }
             let before = old.as_ref().map(|old| generated::rust(&old.system, &old.analysis));
             let before = before.transpose()?.map(of_variant);
             let old = old.as_ref().map(|old| &old.system).zip(before.as_ref());
@@ -265,7 +270,7 @@ fn refuse_senseless(arguments: &Arguments) -> Outcome {
 
 /// Lowers a specification again without the optional passes, and names those that had to run.
 fn without_passes(analysis: &Analysis, usual: &System) -> Outcome<System> {
-    let FewerPasses { system, kept } = FewerPasses::of(analysis, usual);
+    let FewerPasses { system, kept, .. } = FewerPasses::of(analysis, usual);
     if !kept.is_empty() {
         let kept = kept.join(", ");
         let why = format!("the stored states of `{}` depend on them", usual.file);
