@@ -46,6 +46,7 @@ mod row;
 mod sending;
 mod special;
 mod types;
+mod undeclared;
 mod unit;
 mod uses;
 mod variables;
@@ -160,6 +161,8 @@ struct Infer {
     matches_options: bool,
     /// The facts for finding variables that have the name of a constructor.
     hiding: hiding::Hiding,
+    /// The records without a declared type, and the errors that may follow from them.
+    undeclared: undeclared::UndeclaredRecords,
     /// The handlers whose branches give different parts.
     branches: branches::Branches,
     /// The state of earlier declarations that properties need.
@@ -264,6 +267,7 @@ pub fn analyse_with(program: &ast::Program, others: Others<'_>) -> (Hir, Vec<Dia
     let mut infer = Infer::program(program, others);
     infer.settle_program();
     infer.complete_refinements();
+    infer.undeclared.remove_consequences(&mut infer.diagnostics);
     (infer.hir, infer.diagnostics)
 }
 

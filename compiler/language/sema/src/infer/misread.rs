@@ -77,6 +77,9 @@ impl Infer {
         if dot.text != "." || !is_tight || self.diagnostics.len() == before {
             return false;
         }
+        if let ast::ExprKind::Name(name) = &first.kind {
+            self.undeclared.note_use(name.span, name);
+        }
         let is_tuple = matches!(self.hir.types.view(left.ty), View::Con(Con::Product, _));
         let found = match &first.kind {
             ast::ExprKind::Lit(Literal::Int(_)) if is_tuple => {

@@ -36,6 +36,19 @@ impl Written {
         self.fields.contains(&name.text)
     }
 
+    /// Whether a record with these fields is probably meant to have this type. A misspelt field is
+    /// right. Each missing field needs one right field to outweigh it, and each unknown one two.
+    fn resembles(&self, names: &[&ast::Name]) -> bool {
+        let is_given = |field: &&SmolStr| names.iter().any(|name| name.text == **field);
+        let absent = || self.fields.iter().filter(|field| !is_given(field));
+        let is_right =
+            |name: &ast::Name| self.has(name) || evc_base::similar(&name.text, absent()).is_some();
+        let right = names.iter().filter(|name| is_right(name)).count();
+        let unknown = names.len() - right;
+        let missing = self.fields.len().saturating_sub(right);
+        names.iter().any(|name| self.has(name)) && missing + 2 * unknown <= right
+    }
+
     fn is_in_text_of(&self, span: Span) -> bool {
         self.places.first().is_some_and(|place| place.file == span.file)
     }
@@ -180,7 +193,7 @@ impl Infer {
             }
         }
         let shared = |record: &&Written| names.iter().filter(|name| record.has(name)).count();
-        let records = self.unit.records.iter().rev().filter(|record| shared(record) > 0);
+        let records = self.unit.records.iter().rev().filter(|record| record.resembles(names));
         let nearest = records.max_by_key(|record| {
             (shared(record), std::cmp::Reverse(record.fields.len().abs_diff(names.len())))
         });
@@ -188,8 +201,12 @@ impl Infer {
             _ if self.unread => self.unsound.present = true,
             Some(meant) => self.report_other_fields(span, names, &meant),
             None => {
+                let fields = self.undeclared.note_record(span, names);
+                let types: Vec<TyId> = names.iter().map(|_| self.fresh()).collect();
                 let names: Vec<&str> = names.iter().map(|name| name.text.as_str()).collect();
                 self.report(problems::no_record_type(span, &names));
+                // With the type that it would have, the record causes no errors where it is used.
+                return Some(self.hir.types.con(Con::Record(fields), types));
             }
         }
         None

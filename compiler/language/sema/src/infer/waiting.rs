@@ -126,6 +126,7 @@ impl Infer {
         let having = self.records_with(name.span, |record| record.has(name));
         let having: Vec<String> = having.iter().map(|it| self.hir.types.show(it.ty)).collect();
         if !having.is_empty() {
+            self.undeclared.note_use(waiting.span, name);
             return self.report(problems::unknown_record(waiting.span, &name.text, &having));
         }
         if self.unread {
@@ -134,6 +135,7 @@ impl Infer {
         }
         let fields = self.unit.records.iter().flat_map(|record| record.fields.iter());
         let found = problems::field_of_no_record(name, evc_base::similar(&name.text, fields));
+        self.undeclared.note_use(name.span, name);
         self.report(found);
     }
 
@@ -167,6 +169,7 @@ impl Infer {
                 return true;
             }
             Some(fields) => {
+                self.undeclared.note_use(name.span, name);
                 let similar = evc_base::similar(&name.text, fields.fields.iter());
                 problems::unknown_field(name, &self.hir.types.show(record), fields.fields, similar)
             }
