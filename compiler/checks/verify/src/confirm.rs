@@ -10,3 +10,4 @@ pub(crate) mod random_runs;
 pub(crate) mod replay;
 pub(crate) mod sent;
 pub(crate) mod step_log;
+pub(crate) mod substitutes;

@@ -50,7 +50,8 @@ pub enum End {
 pub enum Length {
     /// No shorter run violates anything.
     Shortest,
-    /// Each of its steps is necessary for the violation.
+    /// Without any one of its steps there is no violation, also if later steps then take messages
+    /// with other contents.
     Needed,
     /// There was no time to remove unnecessary steps.
     Any,
@@ -203,12 +204,24 @@ impl Task<'_> {
             };
             Ok::<_, VerifyError>(is_wrong.then_some(replayed.choices))
         };
+        let violates_with_substitutes = |choices: &[Choice<Message>]| {
+            if let Some(made) = violates(choices)? {
+                return Ok(Some(made));
+            }
+            if self.supervisor.is_over() {
+                return Ok(None);
+            }
+            let changed = setup.with_substitutes(choices)?;
+            let mut rest = choices.iter();
+            let has_no_substitute = changed.iter().all(|made| rest.any(|choice| choice == made));
+            if has_no_substitute { Ok(None) } else { violates(&changed) }
+        };
         // A breadth-first search makes no unnecessary choices, but may duplicate a message
         // needlessly.
         let mut choices = if is_shortest || is_too_long {
             choices.to_vec()
         } else {
-            evc_search::shorten(choices.to_vec(), violates)?
+            evc_search::shorten(choices.to_vec(), violates_with_substitutes)?
         };
         for at in 0..choices.len() {
             let Choice::Duplicate(flight) = &choices[at] else { continue };

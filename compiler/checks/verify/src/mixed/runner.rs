@@ -8,6 +8,7 @@ use evc_search::{Choice, Faults, Pending, System, Transition, Walk};
 use super::features::Extractor;
 use super::monitors::Monitors;
 use super::policy::{Slowdown, header};
+use crate::confirm::substitutes::substitute;
 use crate::system::process::DifferentialProcess;
 
 /// A suspected violation, which ends a run. The definition of the language has to confirm it.
@@ -71,6 +72,14 @@ pub(super) enum Operation {
     Make(Transition),
     /// The message with that index will never be delivered.
     Forget(usize),
+}
+
+/// What a replay does with a choice that is not possible.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Impossible {
+    Skip,
+    /// It takes a [`substitute`], if there is one.
+    Substitute,
 }
 
 /// A run so far.
@@ -207,13 +216,32 @@ impl<'a> Runner<'a> {
     }
 
     /// Takes those of some choices that are possible.
-    pub(super) fn replay(&mut self, choices: &[Choice<Message>]) -> Result<(), Alarm> {
+    pub(super) fn replay(
+        &mut self,
+        choices: &[Choice<Message>],
+        impossible: Impossible,
+    ) -> Result<(), Alarm> {
         for choice in choices {
-            if let Some(transition) = self.walk.transition(choice) {
+            let mut transition = self.walk.transition(choice);
+            if transition.is_none() && impossible == Impossible::Substitute {
+                let possible = self.choices_with_work_at(choice.loc());
+                transition = substitute(choice, &possible).and_then(|it| self.walk.transition(it));
+            }
+            if let Some(transition) = transition {
                 self.make(transition)?;
             }
         }
         Ok(())
+    }
+
+    /// The possible choices that concern the pending work of a node.
+    fn choices_with_work_at(&self, loc: Loc) -> Vec<Choice<Message>> {
+        let pending = self.walk.pending();
+        let own = (0..pending.len()).filter(|index| self.locs[pending[*index].to] == loc);
+        let transitions = own.flat_map(|index| {
+            [Transition::Take(index), Transition::Duplicate(index), Transition::Lose(index)]
+        });
+        transitions.filter(|it| self.walk.allows(*it)).map(|it| self.walk.choice(it)).collect()
     }
 
     /// The reaction of a node if it handled a message now.

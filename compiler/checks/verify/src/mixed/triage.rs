@@ -12,7 +12,7 @@ use evc_search::{Choice, ViolatingRun};
 
 use super::calm::Latency;
 use super::instrumented::network;
-use super::runner::Alarm;
+use super::runner::{Alarm, Impossible};
 use super::worker::{Ended, Worker};
 use crate::confirm::counterexample::{End, Found, Length, Stall, Suspect};
 use crate::error::Outcome;
@@ -57,7 +57,8 @@ impl Worker<'_> {
         let shorter = self.shortened(suspect);
         self.calm_steps = whole;
         let Ended { seed, choices, calm_from, stopped, .. } = shorter?;
-        let run = self.rerun(seed, &choices[..calm_from?], &stopped, Some(Latency::Random));
+        let choices = &choices[..calm_from?];
+        let run = self.rerun(seed, choices, Impossible::Skip, &stopped, Some(Latency::Random));
         run.alarm.is_some().then_some(run)
     }
 
@@ -77,24 +78,32 @@ impl Worker<'_> {
             Some(length) => run.choices[..length].to_vec(),
             None => run.choices.clone(),
         };
-        let mut rerun = |choices: &[Choice<Message>], stopped: &[_]| {
+        let mut rerun = |choices: &[Choice<Message>], impossible, stopped: &[_]| {
             let is_over = self.task.supervisor.is_over();
-            (!is_over).then(|| self.rerun(suspect.seed, choices, stopped, calm)).filter(is_alike)
+            let run = || self.rerun(suspect.seed, choices, impossible, stopped, calm);
+            (!is_over).then(run).filter(is_alike)
         };
         // The alarm may depend on the latencies of the first calm steps, so these may have to stay.
         let first = first_phase(suspect).len();
         let all = suspect.choices.len();
         let longer = |length: &usize| (*length < all).then(|| all.min(2 * length + 1));
         let mut lengths = std::iter::successors(Some(first), longer);
-        let mut best = lengths.find_map(|it| rerun(&suspect.choices[..it], &suspect.stopped))?;
-        let Ok(_) = evc_search::shorten::<_, Infallible>(first_phase(&best), |choices| {
-            let Some(run) = rerun(choices, &suspect.stopped) else { return Ok(None) };
-            best = run;
-            Ok(Some(first_phase(&best)))
-        });
+        let mut best = lengths
+            .find_map(|it| rerun(&suspect.choices[..it], Impossible::Skip, &suspect.stopped))?;
+        // Substitutes come second, because in a long run they revive the steps that should vanish
+        // with a removed one.
+        for impossible in [Impossible::Skip, Impossible::Substitute] {
+            let Ok(_) = evc_search::shorten::<_, Infallible>(first_phase(&best), |choices| {
+                let Some(run) = rerun(choices, impossible, &suspect.stopped) else {
+                    return Ok(None);
+                };
+                best = run;
+                Ok(Some(first_phase(&best)))
+            });
+        }
         for node in &suspect.stopped {
             let others: Vec<_> = best.stopped.iter().copied().filter(|it| it != node).collect();
-            best = rerun(&first_phase(&best), &others).unwrap_or(best);
+            best = rerun(&first_phase(&best), Impossible::Skip, &others).unwrap_or(best);
         }
         Some(best)
     }

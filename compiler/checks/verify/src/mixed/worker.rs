@@ -15,7 +15,7 @@ use super::corpus::Corpus;
 use super::instrumented::{Instrumented, network};
 use super::monitors::{Monitor, Monitors};
 use super::policy::{Headers, Policy, any};
-use super::runner::{Alarm, Operation, Runner};
+use super::runner::{Alarm, Impossible, Operation, Runner};
 use super::scheduler::{Continuation, Scheduler};
 use crate::error::{Outcome, input};
 use crate::scope::fairness;
@@ -177,11 +177,12 @@ impl<'a> Worker<'a> {
         &mut self,
         seed: u64,
         choices: &[Choice<Message>],
+        impossible: Impossible,
         stopped: &[Loc],
         calm: Option<Latency>,
     ) -> Ended {
         let replay = |runner: &mut Runner<'_>| {
-            runner.replay(choices)?;
+            runner.replay(choices, impossible)?;
             runner.stopped = stopped.iter().filter_map(|loc| runner.walk.node(*loc)).collect();
             Ok(())
         };

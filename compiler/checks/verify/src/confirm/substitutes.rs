@@ -1,0 +1,77 @@
+//! Substitutes for the choices of a run from which a step was removed.
+//!
+//! Without a needless request, later messages may have other indices or stamps. A choice that names
+//! such a message is then impossible, although the run can go on with the changed message.
+
+use evc_interp::Message;
+use evc_runtime::Value;
+use evc_search::{Choice, Flight};
+
+use crate::error::Outcome;
+use crate::system::setup::Setup;
+
+/// The distance of two locations. A message has no sender, but often names it, and a message of
+/// another sender is a worse substitute than one with other numbers.
+const LOCATION_DISTANCE: usize = 100;
+
+impl Setup<'_> {
+    /// The possible ones of some choices, with substitutes for the others where there are any.
+    pub(crate) fn with_substitutes(
+        &self,
+        choices: &[Choice<Message>],
+    ) -> Outcome<Vec<Choice<Message>>> {
+        let (system, _) = self.system(None)?;
+        let mut state = system.initial().clone();
+        let mut made = Vec::new();
+        for wanted in choices {
+            let possible = system.choices(&state);
+            let exact = possible.iter().find(|choice| *choice == wanted);
+            let Some(choice) = exact.or_else(|| substitute(wanted, &possible)) else { continue };
+            state = system.take(&state, choice).expect("the choice is possible").state;
+            made.push(choice.clone());
+        }
+        Ok(made)
+    }
+}
+
+/// The possible choice that is most like `wanted`, among those that differ from it only in the body
+/// of a message or an action. A request of a client has no substitute, because no step changes it.
+pub(crate) fn substitute<'c>(
+    wanted: &Choice<Message>,
+    possible: &'c [Choice<Message>],
+) -> Option<&'c Choice<Message>> {
+    let is_on_same_way = |one: &Flight<Message>, other: &Flight<Message>| {
+        !one.turn.is_request()
+            && one.to == other.to
+            && one.local == other.local
+            && one.turn == other.turn
+    };
+    let rated = |choice: &'c Choice<Message>| {
+        let (one, other) = match (wanted, choice) {
+            (Choice::Deliver(one), Choice::Deliver(other))
+            | (Choice::Duplicate(one), Choice::Duplicate(other))
+            | (Choice::Lose(one), Choice::Lose(other))
+                if is_on_same_way(one, other) =>
+            {
+                (&one.msg, &other.msg)
+            }
+            (Choice::Act(at, one), Choice::Act(loc, other)) if at == loc => (one, other),
+            _ => return None,
+        };
+        (one.index == other.index).then(|| (distance(&one.body, &other.body), choice))
+    };
+    let nearest = possible.iter().filter_map(rated).min_by_key(|(distance, _)| *distance);
+    nearest.map(|(_, choice)| choice)
+}
+
+/// How much two values of one type differ: mostly, the number of their different fields.
+fn distance(one: &Value, other: &Value) -> usize {
+    match (one, other) {
+        _ if one == other => 0,
+        (Value::Loc(_), Value::Loc(_)) => LOCATION_DISTANCE,
+        _ if let Some((these, those)) = one.components().zip(other.components()) => {
+            these.iter().zip(those).map(|(this, that)| distance(this, that)).sum()
+        }
+        _ => 1,
+    }
+}
