@@ -94,7 +94,8 @@ impl<'a> Checks<'a> {
         let events = counts.partition_point(|events| violated(*events).is_none());
         let (name, violation) = violated(events)?;
         let moment = if events == 0 { "before any event" } else { "in a run" };
-        Some(FalseLemma::new(name, format!("it is false {moment}"), facts(&violation), events))
+        let facts = facts(&violation, reference.hir());
+        Some(FalseLemma::new(name, format!("it is false {moment}"), facts, events))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use evc_chart::Palette;
 use evc_chart::sequence::Violated;
+use evc_hir::Hir;
 use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
 use evc_reference::{Claim, Reference, Vacuity, Verdict};
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
@@ -21,7 +22,7 @@ pub fn text(verdicts: &Verdicts, palette: &Palette) -> String {
             Verdict::Held(_) => {
                 format!("{verdict}{}{}", locality(reference, claim), assuming(reference, claim))
             }
-            _ => verdict.to_string(),
+            _ => verdict.spelled(reference.hir()),
         };
         let kind = reference.kind(claim);
         format!("{kind} {}: {}\n", reference.name(claim), Palette::led(style, &words))
@@ -84,11 +85,11 @@ pub fn marked_lemma(name: &str, trace: &Trace) -> Violated {
 }
 
 /// The events that show a violation, and the values of its variables.
-pub fn facts(violation: &Violation) -> Vec<String> {
+pub fn facts(violation: &Violation, hir: &Hir) -> Vec<String> {
+    let fact = |name: &str, value: &Shown| format!("`{name}` is {}", value.spelled(name, hir));
     let seen = violation.sightings.iter();
-    let seen = seen.map(|seen| format!("`{}` is {} in {}", seen.name, seen.value, seen.event));
-    let variables = violation.variables.iter();
-    seen.chain(variables.map(|(name, value)| format!("`{name}` is {value}"))).collect()
+    let seen = seen.map(|seen| format!("{} in {}", fact(&seen.name, &seen.value), seen.event));
+    seen.chain(violation.variables.iter().map(|(name, value)| fact(name, value))).collect()
 }
 
 fn write_verdict(verdict: &Verdict, out: &mut String) {

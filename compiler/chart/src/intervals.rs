@@ -2,10 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use evc_deployment::columns::{columns, printable, shortened};
+use evc_deployment::columns::{columns, printable};
+use evc_deployment::contrast::{Widths, contrasted, shortened};
 
-/// The greatest width of a label.
-const LABEL_COLUMNS_MAX: usize = 60;
+/// The widths of a label.
+const LABEL_WIDTHS: Widths = Widths { shared: 60, differing: 60, distinct: 100 };
+
+/// The greatest width of an actor, and of a place.
+const NAME_COLUMNS_MAX: usize = 60;
 
 /// The sizes of a picture: of a character, of a row, of a step in time, and of the margin.
 const CHARACTER: usize = 8;
@@ -37,19 +41,14 @@ pub struct Interval {
     pub to: Option<usize>,
 }
 
-impl Interval {
-    fn cells(&self) -> [String; 3] {
-        let cell = |text: &String| {
-            let text = printable(text);
-            if columns(&text) <= LABEL_COLUMNS_MAX {
-                return text;
-            }
-            // The end of a long value is its latest part.
-            let end: Vec<char> = text.chars().rev().take(LABEL_COLUMNS_MAX / 2).collect();
-            shortened(&text, LABEL_COLUMNS_MAX / 2) + &String::from_iter(end.into_iter().rev())
-        };
-        [&self.actor, &self.label, &self.place].map(cell)
-    }
+/// The actor, the label and the place of each interval. Long labels show how they differ.
+fn cells(intervals: &[Interval]) -> Vec<[String; 3]> {
+    let labels: Vec<String> = intervals.iter().map(|it| printable(&it.label)).collect();
+    let name = |text: &str| shortened(&printable(text), NAME_COLUMNS_MAX);
+    let labelled = intervals.iter().zip(contrasted(&labels, LABEL_WIDTHS));
+    labelled
+        .map(|(interval, label)| [name(&interval.actor), label, name(&interval.place)])
+        .collect()
 }
 
 /// The cells of each row, padded to columns, with the steps of its start and its end.
@@ -63,7 +62,7 @@ impl Layout {
         let times: BTreeSet<usize> =
             intervals.iter().flat_map(|it| it.to.into_iter().chain([it.from])).collect();
         let step = |time: usize| times.range(..time).count();
-        let cells: Vec<_> = intervals.iter().map(Interval::cells).collect();
+        let cells = cells(intervals);
         let column = |at: usize| cells.iter().filter_map(move |row| row.get(at));
         let width = |at| column(at).map(|cell| columns(cell)).max().unwrap_or(0);
         let widths = [0, 1, 2].map(width);

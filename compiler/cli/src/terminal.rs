@@ -70,14 +70,14 @@ pub fn rewrites_lines() -> bool {
     std::io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|term| term != "dumb")
 }
 
-/// The width of the terminal that standard output is connected to; `None` if it is not a terminal.
-/// The variable `COLUMNS` has priority over the terminal's own value.
+/// The value of the variable `COLUMNS`, or else the width of the terminal that standard output is
+/// connected to; `None` if there is neither.
 pub fn width() -> Option<usize> {
     let out = std::io::stdout();
-    if !out.is_terminal() {
-        return None;
-    }
     let told = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
+    if !out.is_terminal() {
+        return told.filter(|columns| *columns > 0);
+    }
     let measured = || terminal_size::terminal_size_of(&out).map(|(width, _)| usize::from(width.0));
     // If the width is unknown, the traditional 80 columns are assumed.
     Some(told.or_else(measured).filter(|columns| *columns > 0).unwrap_or(80))

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use evc_base::counted;
-use evc_chart::sequence::{self, Chart};
+use evc_chart::sequence::Chart;
 use evc_config::Failures;
 use evc_conform::Origin;
 use evc_conform::drive::{Driver, Environment, Exchange, Outcome, ProtocolError};
@@ -233,9 +233,10 @@ impl Difference {
         }
     }
 
-    fn text(&self, Style { palette, columns }: &Style) -> String {
+    fn text(&self, style: &Style) -> String {
+        let palette = &style.palette;
         let Self { seed, place, reason, .. } = self;
-        let mut text = sequence::painted(&self.chart, *columns, palette) + "\n";
+        let mut text = style.draw(&self.chart) + "\n";
         for (Exchange { question, answer }, number) in self.transcript.iter().zip(1..) {
             text += &format!("{number:3}  asked     {question}\n     answered  {answer}\n");
         }

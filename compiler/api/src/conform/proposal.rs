@@ -1,7 +1,7 @@
 //! A first mapping for a log.
 
 use evc_base::SourceMap;
-use evc_conform::{LogSample, Unreadable};
+use evc_conform::LogSample;
 
 use super::examination::{Settings, mapping};
 use super::subject::Subject;
@@ -21,12 +21,13 @@ pub fn propose(deployment: &Deployment, settings: &Settings, host: &dyn Host) ->
     let mapping = mapping(files, settings, &subject.model, &mut SourceMap::new())?;
     let mut sample = LogSample::new(&subject.model, &mapping);
     for path in &settings.logs {
-        source::lines(files, path, |number, line| match sample.line(number, line) {
-            Err(error) if error.reason != Unreadable::Cut => {
-                Err(Error::input(format!("{}:{}: {}", path.display(), error.number, error.reason)))
-            }
-            _ => Ok(()),
+        sample.begin(path.display().to_string());
+        source::lines(files, path, |number, line| {
+            sample.line(number, line).map_err(|error| {
+                Error::input(format!("{}:{}: {}", path.display(), error.number, error.reason))
+            })
         })?;
+        sample.end();
     }
     sample.mapping().ok_or_else(|| {
         Error::input("no member of the log can name its lines").help(

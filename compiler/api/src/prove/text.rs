@@ -1,7 +1,7 @@
 //! The text of the verdicts of the prover.
 
 use evc_base::{SourceMap, Span, counted, joined, listed};
-use evc_chart::{Palette, sequence};
+use evc_chart::Palette;
 use evc_deduce::Failure;
 use evc_driver::config::Override;
 use evc_prove::{
@@ -114,7 +114,7 @@ pub fn method(Verdicts { choosing_word, sources, .. }: &Verdicts) -> Option<Stri
 fn run(FalseLemma { trace, chart, .. }: &FalseLemma, style: &Style) -> String {
     let Some(last) = trace.records().last() else { return String::new() };
     let shown = chart.window(&(last.event.saturating_sub(SHOWN_EVENTS_MAX - 1)..=last.event));
-    format!("\n{}\n", sequence::painted(&shown, style.columns, &style.palette))
+    format!("\n{}\n", style.draw(&shown))
 }
 
 /// The reason why a lemma is false, and how to repeat its run.

@@ -101,11 +101,11 @@ impl Report {
     /// The chart, the totals and the verdicts. A short run with a violation also has the effect of
     /// each step.
     pub fn text(&self, style: &Style) -> String {
-        let Style { palette, columns } = style;
+        let palette = &style.palette;
         let mut text = String::new();
         if self.order != Order::Interactive {
             let part = self.window.part(self.chart(), Some(PRINTED_EVENTS_MAX));
-            text += &sequence::painted(&part, *columns, palette);
+            text += &style.draw(&part);
         }
         if let Some(run) = &self.explained {
             text += &format!("\n{}\n", sequence::steps(&self.chart_of(run), palette));

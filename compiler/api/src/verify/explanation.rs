@@ -18,9 +18,9 @@ use crate::verdicts::facts;
 const STEPS_EVENTS_MAX: u64 = 100;
 
 /// The chart of a run for a terminal, and the effect of each step.
-pub(super) fn steps(chart: &Chart, Style { palette, columns }: &Style) -> String {
-    let drawn = sequence::painted(chart, *columns, palette);
-    format!("{drawn}\n{}", sequence::steps(&chart.folded(STEPS_EVENTS_MAX), palette))
+pub(super) fn steps(chart: &Chart, style: &Style) -> String {
+    let list = sequence::steps(&chart.folded(STEPS_EVENTS_MAX), &style.palette);
+    format!("{}\n{list}", style.draw(chart))
 }
 
 impl Case {
@@ -42,7 +42,7 @@ impl Case {
     pub(super) fn explanation(&self, found: &Found) -> String {
         match &found.claim {
             Some((_, violation)) if let Some(goal) = &self.goal => {
-                reach::explanation(goal, violation, found)
+                reach::explanation(goal, violation, found, self.reference.hir())
             }
             Some((claim, violation)) => self.violation(*claim, violation, found),
             None if let Some(FalseLemma { name, words, facts, .. }) =
@@ -79,7 +79,8 @@ impl Case {
             Claim::Definition(_) => "proposition",
             _ => self.reference.kind(claim),
         };
-        let facts = joined(&facts(violation));
+        let hir = self.reference.hir();
+        let facts = joined(&facts(violation, hir));
         let conclusion = self.reference.conclusion(claim);
         let steps = counted(found.choices.len() as u64, "step");
         let least = match (found.end, found.length) {
@@ -100,10 +101,10 @@ impl Case {
                 format!("So `{action}` is not enabled in `{other}`.")
             }
             End::Any if let Some(own) = part.take_if(|part| part.definition.is_none()) => {
-                format!("So {own}.")
+                format!("So {}.", own.spelled(hir))
             }
             End::Any if let Some(own) = part.take() => {
-                format!("So `{conclusion}` is false, because {own}.")
+                format!("So `{conclusion}` is false, because {}.", own.spelled(hir))
             }
             End::Any => format!("So `{conclusion}` is false."),
             End::Over => {
@@ -148,7 +149,8 @@ impl Case {
             Claim::Refinement(_) => format!("This run is not one of `{name}`{least}."),
             _ => format!("This run violates the {kind} `{name}`{least}."),
         };
-        let part = part.map(|part| format!("At the end, {part}.\n")).unwrap_or_default();
+        let part = part.map(|part| format!("At the end, {}.\n", part.spelled(hir)));
+        let part = part.unwrap_or_default();
         let fairness = self.starvation(found.end) + &self.postponement(found.end);
         format!("{what}\n{facts}{stops}{why}\n{part}{fairness}")
     }

@@ -216,14 +216,14 @@ impl<'a> Explorer<'a> {
             };
             let events = events.into_iter().map(|seen| {
                 json!({"event": seen.event.event, "at": seen.event.loc.name(),
-                       "name": seen.name, "value": seen.value.to_string()})
+                       "name": seen.name, "value": seen.value.spelled(&seen.name, reference.hir())})
             });
             json!({
                 "kind": reference.kind(*claim),
                 "name": reference.name(*claim),
                 "statement": reference.statement(*claim),
                 "standing": standing,
-                "words": verdict.to_string(),
+                "words": verdict.spelled(reference.hir()),
                 "events": events.collect::<Vec<_>>(),
                 "everywhere": everywhere,
             })

@@ -58,7 +58,7 @@ impl Case {
         let (claim, violation) = found.claim.as_ref().expect("a stall has a claim");
         let kind = self.reference.kind(*claim);
         let name = self.reference.name(*claim);
-        let facts = joined(&facts(violation));
+        let facts = joined(&facts(violation, self.reference.hir()));
         let facts = if facts.is_empty() { facts } else { format!("Here {facts}.\n") };
         let stops = match found.stopped.len() {
             0 => String::new(),

@@ -42,14 +42,14 @@ pub fn check(reference: &Reference, goal: Claim, name: &str) -> Result {
 }
 
 /// Describes the event that reaches the goal, and its place.
-pub fn explanation(goal: &str, violation: &Violation, found: &Found) -> String {
+pub fn explanation(goal: &str, violation: &Violation, found: &Found, hir: &Hir) -> String {
     let least = match found.length {
         _ if found.choices.is_empty() => " in its initial state".to_owned(),
         Length::Shortest => format!("; no run with fewer than {} steps does", found.choices.len()),
         Length::Needed => "; each of its steps is needed for that".to_owned(),
         Length::Any => String::new(),
     };
-    let facts = joined(&facts(violation));
+    let facts = joined(&facts(violation, hir));
     let facts = if facts.is_empty() { facts } else { format!("Here {facts}.\n") };
     format!("This run reaches `{goal}`{least}.\n{facts}")
 }

@@ -1,7 +1,8 @@
 //! The sizes of boxes and labels, in pixels.
 
 use super::Block;
-use evc_deployment::columns::{columns, printable, shortened};
+use evc_deployment::columns::{columns, printable};
+use evc_deployment::contrast::shortened;
 
 /// The width of a character.
 const CHARACTER: i32 = 8;

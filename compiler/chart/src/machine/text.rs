@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use evc_deployment::columns::lines;
 use evc_runtime::Value;
 use evc_runtime::text::Written;
 
@@ -212,21 +213,9 @@ pub fn effects(transition: &Transition<'_>) -> Vec<String> {
 
 /// Writes a text in lines, the first after `head` and the others after `margin`.
 fn wrapped(out: &mut String, head: &str, margin: &str, text: &str) {
-    let mut line = head.to_owned();
-    let mut is_empty = true;
-    for word in text.split_whitespace() {
-        if !is_empty && line.chars().count() + 1 + word.chars().count() > COLUMNS_MAX {
-            let _ = writeln!(out, "{line}");
-            margin.clone_into(&mut line);
-            is_empty = true;
-        }
-        if !is_empty {
-            line.push(' ');
-        }
-        line.push_str(word);
-        is_empty = false;
+    for line in lines(head, margin, text, COLUMNS_MAX) {
+        let _ = writeln!(out, "{line}");
     }
-    let _ = writeln!(out, "{}", line.trim_end());
 }
 
 /// A number with a noun.

@@ -3,17 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_runtime::header::Header;
-use evc_runtime::text::{Spellings, Written};
+use evc_runtime::text::Spellings;
 use evc_runtime::trace::Trace;
 use evc_runtime::value::Value;
 
-use evc_deployment::columns::{columns, printable, shortened};
-use evc_deployment::contrast::{Contrast, alone};
+use evc_deployment::columns::{columns, printable};
+use evc_deployment::contrast::{Widths, contrasted, shortened};
 
-/// The greatest width of a value, unless it would then read like another one.
-const VALUE_COLUMNS_MAX: usize = 40;
-/// The width up to which such values become wider.
-const WIDENED_COLUMNS_MAX: usize = 100;
+/// The widths of a value.
+const VALUE_WIDTHS: Widths = Widths { shared: 40, differing: 40, distinct: 100 };
 /// The greatest width of a header.
 const HEADER_COLUMNS_MAX: usize = 40;
 
@@ -23,8 +21,8 @@ pub(super) struct Labels {
     spec: String,
     headers: BTreeSet<Header>,
     spellings: Spellings,
-    /// For each header, the texts of the long bodies.
-    shortened: BTreeMap<Header, BTreeMap<Value, String>>,
+    /// For each header, the short forms of the long bodies, by their full texts.
+    shortened: BTreeMap<Header, BTreeMap<String, String>>,
 }
 
 /// The text of an arrow.
@@ -54,15 +52,17 @@ impl Labels {
         let received = trace.records().iter().map(|record| (&record.header, &record.value));
         let sends = trace.records().iter().flat_map(|record| &record.sends);
         let bodies = received.chain(sends.map(|send| (&send.header, &send.value)));
-        let mut long: BTreeMap<&Header, BTreeSet<&Value>> = BTreeMap::new();
+        let mut long: BTreeMap<&Header, BTreeSet<String>> = BTreeMap::new();
         for (header, value) in bodies {
-            if columns(&spellings.body(header, value).to_string()) > VALUE_COLUMNS_MAX {
-                long.entry(header).or_default().insert(value);
+            let body = printable(&spellings.body(header, value).to_string());
+            if columns(&body) > VALUE_WIDTHS.shared {
+                long.entry(header).or_default().insert(body);
             }
         }
-        let texts = long.into_iter().map(|(header, values)| {
-            let values: Vec<_> = values.into_iter().map(|it| spellings.body(header, it)).collect();
-            (header.clone(), distinguished(&values, VALUE_COLUMNS_MAX))
+        let texts = long.into_iter().map(|(header, bodies)| {
+            let bodies = Vec::from_iter(bodies);
+            let short = contrasted(&bodies, VALUE_WIDTHS);
+            (header.clone(), bodies.into_iter().zip(short).collect())
         });
         let shortened = texts.collect();
         let headers = headers.iter().cloned().collect();
@@ -71,13 +71,12 @@ impl Labels {
 
     /// The label of a message.
     pub(super) fn label(&self, header: &Header, value: &Value, notes: Vec<String>) -> Label {
-        let written = self.spellings.body(header, value);
-        let body = printable(&written.to_string());
-        let value = match (value, self.shortened.get(header).and_then(|texts| texts.get(value))) {
+        let body = printable(&self.spellings.body(header, value).to_string());
+        let value = match (value, self.shortened.get(header).and_then(|texts| texts.get(&body))) {
             (Value::Unit, _) => String::new(),
             (_, Some(text)) => text.clone(),
             // It is short, or it was lost before any event could send or receive it.
-            (_, None) => alone(written, VALUE_COLUMNS_MAX),
+            (_, None) => shortened(&body, VALUE_WIDTHS.differing),
         };
         Label {
             header: shortened(&self.name(header), HEADER_COLUMNS_MAX),
@@ -100,23 +99,6 @@ impl Labels {
         let name = if self.headers.contains(&short) { header } else { &short };
         printable(&name.to_string())
     }
-}
-
-/// Shortens some different values. Those that get the same text are compared again by themselves,
-/// with some more columns.
-fn distinguished(values: &[Written<'_>], width: usize) -> BTreeMap<Value, String> {
-    let (first, others) = values.split_first().expect("there is a value");
-    let mut contrast = Contrast::new(first.value());
-    others.iter().for_each(|value| contrast.add(value.value()));
-    let mut groups: BTreeMap<String, Vec<Written<'_>>> = BTreeMap::new();
-    for value in values {
-        groups.entry(contrast.text(*value, width)).or_default().push(*value);
-    }
-    let texts = groups.into_iter().flat_map(|(text, group)| match group.len() {
-        2.. if width < WIDENED_COLUMNS_MAX => distinguished(&group, width + 10),
-        _ => group.into_iter().map(|value| (value.value().clone(), text.clone())).collect(),
-    });
-    texts.collect()
 }
 
 impl Label {

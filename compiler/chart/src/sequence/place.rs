@@ -6,7 +6,8 @@
 //! in flight, and the distance between two lifelines depends on the labels between them.
 
 use super::{Arrow, Change, Chart, End, Lane, Row};
-use evc_deployment::columns::{columns, shortened};
+use evc_deployment::columns::columns;
+use evc_deployment::contrast::shortened;
 
 /// The width of the strip beside a lifeline in which arrows turn.
 pub(super) const GUTTER: i64 = 34;

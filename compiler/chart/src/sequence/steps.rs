@@ -1,5 +1,8 @@
 //! Lists the effects of each step of a run as text: the received message, the changed state
-//! variables, and the sent messages.
+//! variables, and the sent messages. A message is whole where the list first has it, and later has
+//! the short form of its arrow.
+
+use std::collections::BTreeSet;
 
 use anstyle::Style;
 
@@ -19,7 +22,7 @@ pub fn steps(chart: &Chart, palette: &Palette) -> String {
     let numbers = chart.events.len().saturating_sub(1).to_string().len();
     let marks = (0..chart.events.len()).filter_map(|event| chart.mark(event as u64));
     let marks = marks.map(|mark| columns(&mark) + 1).max().unwrap_or(0);
-    let list = List { chart, palette, margin: marks + numbers };
+    let mut list = List { chart, palette, margin: marks + numbers, listed: BTreeSet::new() };
     let mut out = String::new();
     chart.rows.iter().for_each(|row| list.row(row, &mut out));
     out
@@ -30,6 +33,8 @@ struct List<'a> {
     palette: &'a Palette,
     /// The width of the margin.
     margin: usize,
+    /// The full texts of the messages so far.
+    listed: BTreeSet<String>,
 }
 
 /// Styled text.
@@ -65,8 +70,8 @@ impl Words {
     }
 }
 
-impl List<'_> {
-    fn row(&self, row: &Row, out: &mut String) {
+impl<'a> List<'a> {
+    fn row(&mut self, row: &Row, out: &mut String) {
         match row {
             Row::Boots(boots) => boots.iter().for_each(|boot| self.boot(boot, out)),
             Row::Arrow(arrow) => self.arrow(arrow, out),
@@ -87,12 +92,12 @@ impl List<'_> {
         self.line(Words::default().plain("   ").and(words), out);
     }
 
-    fn name(&self, lane: usize) -> &str {
+    fn name(&self, lane: usize) -> &'a str {
         self.chart.lanes.get(lane).map_or("", |lane| lane.name.as_str())
     }
 
     /// Prints a boot event if it had an effect.
-    fn boot(&self, boot: &Boot, out: &mut String) {
+    fn boot(&mut self, boot: &Boot, out: &mut String) {
         let event = usize::try_from(boot.event).ok().and_then(|event| self.chart.events.get(event));
         let does = |event: &Event| !event.moment.changes.is_empty() || !event.sends.is_empty();
         if event.is_some_and(does) {
@@ -101,9 +106,8 @@ impl List<'_> {
         }
     }
 
-    fn arrow(&self, arrow: &Arrow, out: &mut String) {
+    fn arrow(&mut self, arrow: &Arrow, out: &mut String) {
         let to = arrow.to.map_or("nobody", |lane| self.name(lane));
-        let message = self.message(&arrow.label, arrow.colour);
         match &arrow.end {
             End::Event { number, fault, .. } => {
                 let from = match arrow.from {
@@ -113,7 +117,7 @@ impl List<'_> {
                 };
                 let does = if arrow.is_action() { " acts: " } else { " receives " };
                 let words = Words::default().add(self.palette.strong, to).plain(does);
-                let words = words.and(message).plain(from);
+                let words = words.and(self.message(&arrow.label, arrow.colour)).plain(from);
                 self.event(*number, words, out);
                 if let Some(fault) = fault {
                     let words = Words::default().add(self.palette.bad, format!("fault: {fault}"));
@@ -145,7 +149,7 @@ impl List<'_> {
     }
 
     /// Prints an event with its changes and sent messages.
-    fn event(&self, number: u64, words: Words, out: &mut String) {
+    fn event(&mut self, number: u64, words: Words, out: &mut String) {
         let mark = self.chart.mark(number).unwrap_or_default();
         let digits = number.to_string();
         let gap = self.margin - columns(&mark) - digits.len();
@@ -187,7 +191,7 @@ impl List<'_> {
     }
 
     /// The messages that an event sent. A message to several destinations is listed once.
-    fn sends(&self, sends: &[Sent]) -> Option<Words> {
+    fn sends(&mut self, sends: &[Sent]) -> Option<Words> {
         let mut told: Vec<(&Sent, Vec<&str>)> = Vec::new();
         for send in sends {
             match told.iter_mut().find(|(known, _)| known.label == send.label) {
@@ -202,11 +206,13 @@ impl List<'_> {
         Some(Words::default().plain("sends ").and(joined))
     }
 
-    fn message(&self, label: &Label, colour: usize) -> Words {
+    fn message(&mut self, label: &Label, colour: usize) -> Words {
         let style = if self.palette.is_coloured { on_terminal(colour) } else { Style::new() };
         let words = Words::default().add(style, &label.header);
+        let is_new = self.listed.insert(label.full());
         let words = match label.value.is_empty() {
             true => words,
+            false if is_new => words.plain(format!(" {}", label.full_value)),
             false => words.plain(format!(" {}", label.value)),
         };
         match label.notes.is_empty() {

@@ -13,7 +13,7 @@ use super::place::{
     Side, Texts, banner, name_width, place,
 };
 use super::{Arrow, Boot, Change, Chart, End, Lane, Row};
-use evc_deployment::columns::shortened;
+use evc_deployment::contrast::shortened;
 
 const STYLE: &str = "\
 text{font:12px ui-monospace,SFMono-Regular,Menlo,Consolas,'DejaVu Sans Mono',monospace;\

@@ -8,7 +8,7 @@ use expect_test::expect;
 
 use super::place::{Label as Placed, Placement, place};
 use super::*;
-use evc_deployment::columns::{columns, shortened};
+use evc_deployment::columns::columns;
 use evc_deployment::history::Deed;
 
 /// Builds a trace event by event.
@@ -507,7 +507,10 @@ fn a_step_that_a_process_takes_by_itself_is_a_mark() {
                n1       n2
                 vote (1, 17)
         0       ◆        │
-          ! vote.evml:…tions
+          ! vote.evml:3:7:
+            integer      │
+            overflow, in its
+            actions      │
                 │ ask 4  │
         1       ├───────>│
                 │       tick
@@ -541,12 +544,7 @@ fn a_location_nobody_named_has_a_lane() {
 }
 
 #[test]
-fn shortening_counts_columns() {
-    assert_eq!(shortened("0123456789", 10), "0123456789");
-    assert_eq!(shortened("0123456789a", 10), "012345…89a");
-    assert_eq!(shortened("012345…89ab", 9), "012345…ab");
-    assert_eq!(shortened("漢字漢字漢字", 8), "漢字…字");
-    assert_eq!(shortened("abc", 0), "…");
+fn widths_count_columns() {
     assert_eq!((columns("漢字e\u{301}"), columns("∀x")), (5, 2));
 }
 

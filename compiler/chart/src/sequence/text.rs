@@ -2,14 +2,15 @@
 //!
 //! Lanes are columns, and each message is a line. Its label is on the arrow if it fits, otherwise
 //! on the line above. On narrow terminals the lanes move closer together. If there is not enough
-//! room for them, the chart becomes a list.
+//! room for them or for a label, the chart becomes a list.
 
 use anstyle::Style;
 
 use super::colours::on_terminal;
 use super::{Arrow, Change, Chart, End, Label, Row};
 use crate::palette::Palette;
-use evc_deployment::columns::{char_columns, columns, shortened};
+use evc_deployment::columns::{char_columns, columns, lines};
+use evc_deployment::contrast::shortened;
 
 mod canvas;
 mod list;
@@ -72,6 +73,14 @@ impl Columns {
     /// width is too small.
     fn fitted(chart: &Chart, width: Option<usize>) -> Option<Self> {
         let numbers = numbers(chart);
+        // A label that is shortened again could lose the part in which it differs from others.
+        let is_too_wide = |row: &Row| match (row, width) {
+            (Row::Arrow(arrow), Some(width)) => numbers + columns(&arrow.label.line()) > width,
+            _ => false,
+        };
+        if chart.rows.iter().any(is_too_wide) {
+            return None;
+        }
         let floors = floors(chart);
         // If there is not enough room, the labels of messages that do not pass between nodes are
         // the first to be put above their arrows.
@@ -407,18 +416,27 @@ impl Drawing<'_> {
         let (End::Event { fault: Some(fault), .. }, Some(lane)) = (&arrow.end, arrow.to) else {
             return;
         };
-        let mut line = self.lifelines();
-        line.pen = self.palette.bad;
-        self.write_at(&format!("! {fault}"), self.columns.of(lane), &mut line);
-        line.write(out);
+        let texts = lines("! ", "  ", fault, self.room());
+        let widest = texts.iter().map(|text| columns(text)).max().expect("a text has a line");
+        let x =
+            self.columns.of(lane).min(self.columns.numbers + self.room().saturating_sub(widest));
+        for text in texts {
+            let mut line = self.lifelines();
+            line.pen = self.palette.bad;
+            self.write_at(&text, x, &mut line);
+            line.write(out);
+        }
+    }
+
+    /// The number of columns to the right of the event numbers.
+    fn room(&self) -> usize {
+        self.width.unwrap_or(usize::MAX).saturating_sub(self.columns.numbers)
     }
 
     /// Writes a text at a column, or further left if the width requires it, shortened if necessary.
     /// Returns the column.
     fn write_at(&self, text: &str, x: usize, line: &mut Line) -> usize {
-        let room =
-            self.width.map_or(usize::MAX, |width| width.saturating_sub(self.columns.numbers));
-        let text = shortened(text, room);
+        let text = shortened(text, self.room());
         let end = self.width.unwrap_or(usize::MAX);
         let x = x.min(end.saturating_sub(columns(&text)));
         line.put(x, &format!("{text} "));

@@ -5,10 +5,11 @@ use std::rc::Rc;
 
 use evc_interp::Message;
 use evc_runtime::Loc;
+use evc_runtime::text::Written;
 
 use crate::line::Origin;
 use crate::model::Model;
-use crate::pattern::abbreviated;
+use crate::pattern::alone;
 use crate::run::Histories;
 use crate::run::entry::{Entry, Trigger};
 
@@ -38,8 +39,9 @@ pub struct Inferred {
 
 /// Describes an event without naming its node, as in `receives copy 1 from p`.
 pub(crate) fn describe_event(model: &Model, trigger: &Trigger) -> String {
-    let shown =
-        |message: &Message| format!("{} {}", model.name_of(message), abbreviated(&message.body));
+    let shown = |message: &Message| {
+        format!("{} {}", model.name_of(message), alone(Written::untyped(&message.body)))
+    };
     match trigger {
         Trigger::Boot => "boots".to_owned(),
         Trigger::Receipt(envelope) => match envelope.from {

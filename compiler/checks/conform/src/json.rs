@@ -5,6 +5,7 @@
 //! is a wildcard, unless it is a value of the expected type.
 
 use evc_base::listed;
+use evc_deployment::contrast::shortened;
 use evc_ir::Ty;
 use evc_runtime::{Tok, Value};
 use serde_json::Value as Json;
@@ -12,8 +13,8 @@ use serde_json::Value as Json;
 use crate::model::{Model, TypeDefinition};
 use crate::pattern::{Collection, Pattern, Tag};
 
-/// The number of characters of a value that an error repeats.
-const QUOTED_MAX: usize = 60;
+/// The greatest width of a value that an error repeats.
+const QUOTED_COLUMNS_MAX: usize = 60;
 
 /// The text of a scalar; `None` for an array or an object.
 pub fn scalar(json: &Json) -> Option<String> {
@@ -73,10 +74,7 @@ fn integer(text: &str, json: &Json) -> Result<i64, String> {
 
 /// The message for a value that is not the expected one.
 pub fn mismatch(expected: &str, found: &Json) -> String {
-    let text = found.to_string();
-    let start: String = text.chars().take(QUOTED_MAX).collect();
-    let rest = if start.len() < text.len() { "…" } else { "" };
-    format!("expected {expected}, found {start}{rest}")
+    format!("expected {expected}, found {}", shortened(&found.to_string(), QUOTED_COLUMNS_MAX))
 }
 
 /// The values of a type that a JSON value may denote.

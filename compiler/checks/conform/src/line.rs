@@ -5,7 +5,7 @@ use evc_runtime::Loc;
 use evc_runtime::trace::Recovery;
 
 use crate::model::{Kind, Model};
-use crate::pattern::Pattern;
+use crate::pattern::{Pattern, alone};
 use crate::timestamp::{Timestamp, VectorClock};
 
 /// The position of a line in the log.
@@ -94,21 +94,29 @@ impl MessagePattern {
             && self.body.matches(&message.body)
     }
 
-    /// The text, with a preposition before the peer.
-    pub fn text(&self, model: &Model, preposition: &str) -> String {
+    /// The text, with this text for the body, and a preposition before the peer.
+    pub fn text(&self, model: &Model, body: &str, preposition: &str) -> String {
         let peer = self.peer.map(|peer| format!(" {preposition} {peer}")).unwrap_or_default();
-        format!("{} {}{peer}", model.declaration(self.kind).name, self.body)
+        format!("{} {body}{peer}", model.declaration(self.kind).name)
     }
 }
 
 impl Statement {
     /// Describes the statement without naming its node, as in `sends copied 1`.
     pub fn text(&self, model: &Model) -> String {
+        self.text_with(model, |message| alone(&message.body))
+    }
+
+    /// The same, with a given text for the body of its message.
+    pub fn text_with(&self, model: &Model, body: impl Fn(&MessagePattern) -> String) -> String {
+        let text = |message: &MessagePattern, preposition| {
+            message.text(model, &body(message), preposition)
+        };
         match self {
             Self::Nothing => "has no event".to_owned(),
-            Self::Receives(message) => format!("receives {}", message.text(model, "from")),
-            Self::Does(action) => format!("does {}", action.text(model, "at")),
-            Self::Sends(message) => format!("sends {}", message.text(model, "to")),
+            Self::Receives(message) => format!("receives {}", text(message, "from")),
+            Self::Does(action) => format!("does {}", text(action, "at")),
+            Self::Sends(message) => format!("sends {}", text(message, "to")),
             Self::Restarts(Recovery::Fresh) => "restarts with its initial state".to_owned(),
             Self::Restarts(Recovery::Kept) => "restarts with the state that it had".to_owned(),
             Self::SendsNoMore => "sends nothing more".to_owned(),

@@ -2,13 +2,15 @@
 
 use std::fmt::{self, Display, Formatter};
 
+use evc_deployment::columns::printable;
+use evc_deployment::contrast::{Widths, contrasted, shortened};
 use evc_ir::Ty;
 use evc_runtime::record::Fields;
 use evc_runtime::text::Written;
 use evc_runtime::{Loc, Map, Signed, Tok, Value, json};
 
-/// The greatest number of elements for which a report shows a collection in full.
-const SHOWN_ELEMENTS_MAX: usize = 10;
+/// The widths of a value in a report.
+const WIDTHS: Widths = Widths { shared: 60, differing: 120, distinct: 200 };
 
 /// A set of values.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,9 +49,9 @@ pub enum Collection {
 pub struct Difference {
     /// The fields and components that lead to it, such as `.log`.
     pub path: String,
-    pub logged: String,
-    pub before: String,
-    pub after: String,
+    pub logged: Pattern,
+    pub before: Pattern,
+    pub after: Pattern,
 }
 
 impl Pattern {
@@ -218,20 +220,30 @@ impl Pattern {
         paths
     }
 
+    /// A value in the form in which a report compares it with this pattern. Where the pattern gives
+    /// only the size of a collection, so does the result.
+    pub fn counterpart(&self, value: &Value) -> Self {
+        match (self, value) {
+            (Self::Size(_), Value::List(all) | Value::Bag(all)) => Self::Size(all.len()),
+            (Self::Size(_), Value::Map(entries)) => Self::Size(entries.len()),
+            (Self::Product(fields, parts), _) if let Some(values) = value.components() => {
+                let parts = parts.iter().zip(values).map(|(part, value)| part.counterpart(value));
+                Self::Product(fields.clone(), parts.collect())
+            }
+            _ => Self::Is(value.clone()),
+        }
+    }
+
     /// The components that match neither of two values.
     pub fn differences(&self, before: &Value, after: &Value) -> Vec<Difference> {
         let (Self::Product(fields, parts), Some(old), Some(new)) =
             (self, before.components(), after.components())
         else {
-            let shown = |value: &Value| match (self, value) {
-                (Self::Size(_), Value::Map(entries)) => Self::Size(entries.len()).to_string(),
-                _ => abbreviated(value),
-            };
             let difference = || Difference {
                 path: String::new(),
-                logged: self.to_string(),
-                before: shown(before),
-                after: shown(after),
+                logged: self.clone(),
+                before: self.counterpart(before),
+                after: self.counterpart(after),
             };
             return (!self.matches_either(before, after)).then(difference).into_iter().collect();
         };
@@ -298,25 +310,15 @@ pub fn to_json(value: &Value) -> serde_json::Value {
     serde_json::from_str(&text).unwrap_or(serde_json::Value::String(text))
 }
 
-/// A value as evml text, in which long collections show only their size.
-pub fn abbreviated(value: &Value) -> String {
-    let text = |value: &Value| Written::untyped(value).to_string();
-    let shortened = |size: usize| {
-        let full = (size <= SHOWN_ELEMENTS_MAX).then(|| text(value));
-        full.filter(|full| full.len() <= 6 * SHOWN_ELEMENTS_MAX)
-            .unwrap_or_else(|| Pattern::Size(size).to_string())
-    };
-    match value {
-        Value::List(all) | Value::Bag(all) => shortened(all.len()),
-        Value::Map(entries) => shortened(entries.len()),
-        _ => match value.components() {
-            Some(all) => {
-                let parts = all.iter().map(|part| Pattern::Is(part.clone())).collect();
-                Pattern::Product(value.fields(), parts).to_string()
-            }
-            None => text(value),
-        },
-    }
+/// The texts of patterns or values that a report compares. Long ones show how they differ.
+pub fn compared<T: Display>(all: impl IntoIterator<Item = T>) -> Vec<String> {
+    let texts: Vec<String> = all.into_iter().map(|it| printable(&it.to_string())).collect();
+    contrasted(&texts, WIDTHS)
+}
+
+/// The text of a pattern or value that a report compares with no other.
+pub fn alone(it: impl Display) -> String {
+    shortened(&printable(&it.to_string()), WIDTHS.differing)
 }
 
 impl Display for Pattern {
@@ -324,7 +326,7 @@ impl Display for Pattern {
         let texts = |parts: &[Self]| parts.iter().map(Self::to_string).collect::<Vec<_>>();
         match self {
             Self::Any => f.write_str("_"),
-            Self::Is(value) => f.write_str(&abbreviated(value)),
+            Self::Is(value) => Written::untyped(value).fmt(f),
             Self::Size(size) => write!(f, "size {size}"),
             Self::Product(None, parts) => write!(f, "({})", texts(parts).join(", ")),
             Self::Product(Some(fields), parts) => {
@@ -332,9 +334,7 @@ impl Display for Pattern {
                     fields.names().zip(parts).map(|(field, part)| format!("{field} := {part}"));
                 write!(f, "{{{}}}", all.collect::<Vec<_>>().join("; "))
             }
-            Self::Tagged(_, _) if let Some(value) = self.value() => {
-                f.write_str(&abbreviated(&value))
-            }
+            Self::Tagged(_, _) if let Some(value) = self.value() => Written::untyped(&value).fmt(f),
             Self::Tagged(Tag::Inl, part) => write!(f, "inl ({part})"),
             Self::Tagged(Tag::Inr, part) => write!(f, "inr ({part})"),
             Self::Tagged(Tag::Data(name), part) => write!(f, "{} ({part})", name.as_str()),

@@ -2,9 +2,11 @@
 //! statements that the specification allows.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use evc_base::counted;
-use evc_deployment::columns::{printable, shortened};
+use evc_deployment::columns::printable;
+use evc_deployment::contrast::shortened;
 use evc_ir::{Direction, Ty};
 use serde_json::Value as Json;
 
@@ -12,8 +14,8 @@ use crate::json::scalar;
 use crate::mapping::Mapping;
 use crate::model::{Declaration, Model};
 use crate::payloads::Finder;
-use crate::records::Assembler;
-use crate::text::Unread;
+use crate::records::{Assembler, Record};
+use crate::text::{Unread, Unreadable};
 use crate::timestamp::Time;
 
 /// The greatest numbers of lines of a file that are looked at, and of kinds that are listed.
@@ -23,6 +25,9 @@ const KINDS_MAX: usize = 100;
 /// The greatest depth of a member, and the greatest width of its example.
 const DEPTH_MAX: usize = 4;
 const EXAMPLE_COLUMNS_MAX: usize = 30;
+
+/// The greatest width of the example of a line that is left out.
+const LINE_COLUMNS_MAX: usize = 100;
 
 /// The usual names of members, the likeliest first.
 const NAMES: [&str; 10] =
@@ -40,41 +45,121 @@ pub struct LogSample<'m> {
     /// The mapping, which is used only to find the payloads.
     mapping: &'m Mapping,
     assembler: Assembler,
-    lines: Vec<Members>,
+    lines: Vec<SampledLine>,
+    /// The name of the current file.
+    file: String,
+    /// The number of lines beyond the limit of their files.
+    later_lines: u64,
+}
+
+/// A line of a sample.
+struct SampledLine {
+    /// It has no members if it cannot be read.
+    members: Members,
+    /// Its file and its number.
+    place: String,
+    /// Its text, which the events of one line share, or why it is incomplete.
+    text: Rc<str>,
 }
 
 impl<'m> LogSample<'m> {
     /// An empty sample. Only the keys `event` and `pattern` of the mapping are used.
     pub fn new(model: &'m Model, mapping: &'m Mapping) -> Self {
-        Self { model, mapping, assembler: Assembler::default(), lines: Vec::new() }
+        Self {
+            model,
+            mapping,
+            assembler: Assembler::default(),
+            lines: Vec::new(),
+            file: String::new(),
+            later_lines: 0,
+        }
     }
 
-    /// Takes the next line. A file begins with the number 1.
+    /// Begins a file with this name.
+    pub fn begin(&mut self, file: String) {
+        self.assembler = Assembler::default();
+        self.file = file;
+    }
+
+    /// Takes the next line of the file.
     ///
     /// # Errors
-    /// If the line cannot be read.
+    /// If the line is malformed.
     pub fn line(&mut self, number: usize, text: &str) -> Result<(), Unread> {
-        if number == 1 {
-            self.assembler = Assembler::default();
-        }
         if number > LINES_MAX {
+            self.later_lines += 1;
             return Ok(());
         }
         for record in self.assembler.line(&self.mapping.format, number, text) {
-            let mut record = record?;
-            // No name is known yet, so the groups of a regular expression count as one.
-            if record.parts.is_described {
-                record.parts.flaw = None;
-            }
-            let mut finder = Finder::new(self.model, self.mapping);
-            let payloads = finder.payloads(record.number, record.parts)?;
-            for part in payloads.into_iter().filter_map(|payload| payload.part) {
-                let mut members = Members::new();
-                flatten(part.outline(), "", 0, &mut members);
-                self.lines.push(members);
+            match record.and_then(|record| self.record(record)) {
+                Err(error) if error.reason == Unreadable::Cut => self.add_unread(&error),
+                result => result?,
             }
         }
         Ok(())
+    }
+
+    /// Ends the file. Its last lines may be incomplete, so they count as left out if malformed.
+    pub fn end(&mut self) {
+        for record in self.assembler.end(&self.mapping.format) {
+            if let Err(error) = record.and_then(|record| self.record(record)) {
+                self.add_unread(&error);
+            }
+        }
+    }
+
+    fn record(&mut self, mut record: Record) -> Result<(), Unread> {
+        // No name is known yet, so the groups of a regular expression count as one.
+        if record.parts.is_described {
+            record.parts.flaw = None;
+        }
+        let mut finder = Finder::new(self.model, self.mapping);
+        let payloads = finder.payloads(record.number, record.parts)?;
+        let text = &Rc::<str>::from(record.text.trim());
+        if payloads.is_empty() && !text.is_empty() {
+            self.add(record.number, text, Members::new());
+        }
+        for payload in payloads {
+            let mut members = Members::new();
+            if let Some(part) = payload.part {
+                flatten(part.outline(), "", 0, &mut members);
+            }
+            self.add(payload.number, text, members);
+        }
+        Ok(())
+    }
+
+    fn add_unread(&mut self, error: &Unread) {
+        self.add(error.number, &error.reason.to_string().into(), Members::new());
+    }
+
+    fn add(&mut self, number: usize, text: &Rc<str>, members: Members) {
+        let place = format!("{}:{number}", self.file);
+        self.lines.push(SampledLine { members, place, text: Rc::clone(text) });
+    }
+
+    /// The members of each line that has some.
+    fn members(&self) -> impl Iterator<Item = &Members> {
+        self.lines.iter().map(|line| &line.members).filter(|members| !members.is_empty())
+    }
+
+    /// The comments on the lines that the draft leaves out, if the member `name` names the lines.
+    fn left_out(&self, name: &str) -> String {
+        let mut text = String::new();
+        let is_unread = |line: &&SampledLine| !line.members.get(name).is_some_and(Json::is_string);
+        let mut unread = self.lines.iter().filter(is_unread);
+        if let Some(first) = unread.next() {
+            let count = counted(1 + unread.count() as u64, "line");
+            text += &format!("# left out: {count} not read, because evc finds no `{name}` there; ");
+            text += "a `pattern` can describe other lines\n";
+            let quoted = shortened(&printable(&first.text), LINE_COLUMNS_MAX);
+            text += &format!("#   {}: {quoted}\n", printable(&first.place));
+        }
+        if self.later_lines > 0 {
+            let count = counted(self.later_lines, "line");
+            text += &format!("# left out: {count} after the first {LINES_MAX} of a file\n");
+        }
+        text
     }
 
     /// The text of a mapping to fill in; `None` if no line has a member that could name it.
@@ -87,6 +172,7 @@ impl<'m> LogSample<'m> {
         let format = &self.mapping.format;
         let mut text =
             "# A first mapping. Remove the `#` before each entry that you complete.\n".to_owned();
+        text += &self.left_out(name);
         if !format.patterns.is_empty() {
             let patterns: Vec<_> =
                 format.patterns.iter().map(|it| quoted(it.regex.as_str())).collect();
@@ -105,7 +191,7 @@ impl<'m> LogSample<'m> {
         text.extend(time.map(|path| format!("time = \"${path}\"\n")));
 
         let all: Members =
-            self.lines.iter().flatten().map(|(path, _)| (path.clone(), Json::Null)).collect();
+            self.members().flatten().map(|(path, _)| (path.clone(), Json::Null)).collect();
         text += "\n[state]\n";
         for (state, ty) in &self.model.variables {
             text += &format!("# {} = \"{}\"\n", quoted(state), template(ty, state, &all));
@@ -150,10 +236,11 @@ impl<'m> LogSample<'m> {
     /// The values of each member that at least half the lines have.
     fn common(&self) -> BTreeMap<&str, Vec<&Json>> {
         let mut values: BTreeMap<&str, Vec<&Json>> = BTreeMap::new();
-        for (path, value) in self.lines.iter().flatten() {
+        for (path, value) in self.members().flatten() {
             values.entry(path).or_default().push(value);
         }
-        values.retain(|_, values| 2 * values.len() >= self.lines.len());
+        let lines = self.members().count();
+        values.retain(|_, values| 2 * values.len() >= lines);
         values
     }
 
@@ -204,7 +291,7 @@ impl<'m> LogSample<'m> {
     fn kinds(&self, name: &str) -> Vec<(&str, u64, Members)> {
         let mut kinds: Vec<(&str, u64, Members)> = Vec::new();
         let mut places = BTreeMap::new();
-        for line in &self.lines {
+        for line in self.members() {
             let Some(kind) = line.get(name).and_then(Json::as_str) else { continue };
             let place = *places.entry(kind).or_insert(kinds.len());
             kinds.extend((place == kinds.len()).then(|| (kind, 0, Members::new())));

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::{discriminant, take};
 
 use evc_base::Diagnostic;
-use evc_deployment::columns::{printable, shortened};
+use evc_deployment::columns::printable;
+use evc_deployment::contrast::shortened;
 
 use crate::guess::{Guess, Reading};
 use crate::hiding::last_key;

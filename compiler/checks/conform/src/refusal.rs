@@ -7,13 +7,14 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_ir::Direction;
 use evc_runtime::Loc;
+use evc_runtime::text::Written;
 use regex::{Captures, Regex};
 
 use crate::candidates::{candidates_ignoring_state, matches_state, senders, variable};
 use crate::explanation::{Explanation, describe_event};
 use crate::line::{Line, MessagePattern, Origin, Statement};
 use crate::model::{Kind, Model};
-use crate::pattern::{Difference, Pattern, abbreviated};
+use crate::pattern::{Difference, Pattern, alone, compared};
 use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
 use crate::run::{Histories, Run};
 
@@ -66,6 +67,14 @@ struct Comparison {
     logged: Vec<String>,
     possible: Vec<String>,
     help: Option<String>,
+}
+
+/// A step that the specification allows instead of that of a line.
+struct Alternative {
+    verb: &'static str,
+    message: MessagePattern,
+    /// The word before the peer.
+    preposition: &'static str,
 }
 
 impl Refusal {
@@ -146,7 +155,7 @@ impl Refusal {
             .flat_map(|(now, then)| now.variables().iter().zip(then.variables()));
         let changed = model.variables.iter().zip(values).filter(|(_, (now, then))| now != then);
         let changed: Vec<_> = changed
-            .map(|((name, _), (now, _))| format!("  {name} = {}", abbreviated(now)))
+            .map(|((name, _), (now, _))| format!("  {name} = {}", alone(Written::untyped(now))))
             .collect();
         if changed.is_empty() {
             lines.push(format!("{node} is in its initial state"))
@@ -188,22 +197,26 @@ fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comp
     let node = line.node;
     let state = run.state(node);
     let model = run.model;
-    let sends = |sent: &Envelope| {
-        format!("{node} sends {}", shown(model, &sent.message, "to", Some(sent.to)))
+    let sends = |sent: &Rc<Envelope>| Alternative {
+        verb: "sends",
+        message: MessagePattern::exactly(&sent.message, Some(sent.to)),
+        preposition: "to",
     };
     let mut help = None;
-    let mut possible = match &line.statement {
+    let mut alternatives = Vec::new();
+    let otherwise = match &line.statement {
         Statement::Does(_) | Statement::Sends(_) if state.after.machine.is_none() => {
             help = Some(format!(
                 "check where `main` places processes, and the parameters that name {node}"
             ));
-            vec![format!("no process runs at {node}")]
+            Some(format!("no process runs at {node}"))
         }
         _ if let Some(fault) = candidates.iter().find_map(Entry::fault) => {
-            vec![format!("this event faults: {fault}")]
+            Some(format!("this event faults: {fault}"))
         }
         _ if line.is_strict && !state.unlogged.is_empty() => {
-            state.unlogged.iter().map(|sent| sends(sent)).collect()
+            alternatives.extend(state.unlogged.iter().map(sends));
+            None
         }
         Statement::Sends(wanted) => {
             let similar = MessagePattern { body: Pattern::Any, ..wanted.clone() };
@@ -226,13 +239,11 @@ fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comp
                     place(earlier.origin)
                 ));
             }
-            let none = || {
-                format!(
-                    "{node} sends nothing more at this event, and none of its actions sends this \
-                     message"
-                )
-            };
-            or_else(all.iter().map(|sent| sends(sent)).collect(), none)
+            alternatives.extend(all.iter().map(sends));
+            Some(format!(
+                "{node} sends nothing more at this event, and none of its actions sends this \
+                 message"
+            ))
         }
         Statement::Receives(wanted) => {
             help = receipt_hint(run, node, wanted, place);
@@ -244,25 +255,56 @@ fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comp
             let all = closest_of(wanted, all.cloned().collect(), |envelope| {
                 (&envelope.message, envelope.from)
             });
-            let sentence = |envelope: &Rc<Envelope>| {
-                format!(
-                    "{node} can receive {}",
-                    shown(model, &envelope.message, "from", envelope.from)
-                )
-            };
-            let none =
-                || format!("no `{}` is in flight to {node}", model.declaration(wanted.kind).name);
-            or_else(all.iter().map(sentence).collect(), none)
+            alternatives.extend(all.iter().map(|envelope| Alternative {
+                verb: "can receive",
+                message: MessagePattern::exactly(&envelope.message, envelope.from),
+                preposition: "from",
+            }));
+            Some(format!("no `{}` is in flight to {node}", model.declaration(wanted.kind).name))
         }
         Statement::Does(wanted) => {
             let all = closest_of(wanted, run.offers(node, state).to_vec(), |action| (action, None));
-            let sentence = |action| format!("{node} can do {}", shown(model, action, "", None));
-            or_else(all.iter().map(sentence).collect(), || format!("{node} offers no action"))
+            alternatives.extend(all.iter().map(|action| Alternative {
+                verb: "can do",
+                message: MessagePattern::exactly(action, None),
+                preposition: "at",
+            }));
+            Some(format!("{node} offers no action"))
         }
-        Statement::Nothing | Statement::Restarts(_) | Statement::SendsNoMore => Vec::new(),
+        Statement::Nothing | Statement::Restarts(_) | Statement::SendsNoMore => None,
     };
-    possible.truncate(SHOWN_MAX);
-    Comparison { logged: vec![format!("{node} {}", line.statement.text(model))], possible, help }
+    if alternatives.is_empty() {
+        let logged = vec![format!("{node} {}", line.statement.text(model))];
+        return Comparison { logged, possible: Vec::from_iter(otherwise), help };
+    }
+    alternatives.truncate(SHOWN_MAX);
+    Comparison { help, ..compare_messages(model, line, &alternatives) }
+}
+
+/// The sentences for a line and its alternatives, whose bodies show how they differ.
+fn compare_messages(model: &Model, line: &Line, alternatives: &[Alternative]) -> Comparison {
+    let node = line.node;
+    let wanted = match &line.statement {
+        Statement::Receives(wanted) | Statement::Does(wanted) | Statement::Sends(wanted) => {
+            Some(wanted)
+        }
+        Statement::Nothing | Statement::Restarts(_) | Statement::SendsNoMore => None,
+    };
+    let body = |Alternative { message, .. }: &Alternative| match (wanted, &message.body) {
+        (Some(wanted), Pattern::Is(value)) if wanted.kind == message.kind => {
+            wanted.body.counterpart(value)
+        }
+        _ => message.body.clone(),
+    };
+    let bodies =
+        compared(alternatives.iter().map(body).chain(wanted.map(|wanted| wanted.body.clone())));
+    let sentence = |(Alternative { verb, message, preposition }, body): (&Alternative, &String)| {
+        format!("{node} {verb} {}", message.text(model, body, preposition))
+    };
+    let logged_body = bodies.last().expect("there is an alternative");
+    let logged = format!("{node} {}", line.statement.text_with(model, |_| logged_body.clone()));
+    let possible = alternatives.iter().zip(&bodies).map(sentence).collect();
+    Comparison { logged: vec![logged], possible, help: None }
 }
 
 /// Compares the state after a candidate with the state that a line gives, and lists the
@@ -273,11 +315,13 @@ fn differences(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
     for (index, pattern) in &line.state {
         let (name, _) = model.variables.get(*index).expect("a line gives variables of the model");
         let Some((before, after)) = variable(&candidate.state, *index) else {
-            comparison.logged.push(format!("{node} has {name} = {pattern}"));
+            comparison.logged.push(format!("{node} has {name} = {}", alone(pattern)));
             comparison.possible = vec![format!("no process runs at {node}")];
             continue;
         };
         for Difference { path, logged, before, after } in pattern.differences(&before, after) {
+            let [logged, before, after]: [String; 3] =
+                compared([logged, before, after]).try_into().expect("each pattern has a text");
             comparison.logged.push(format!("{node} has {name}{path} = {logged}"));
             let earlier = match (before == after, &candidate.event) {
                 (true, _) => String::new(),
@@ -334,12 +378,4 @@ fn closest_of<T>(
     all.retain(|item| Some(distance(item)) == least);
     all.dedup_by(|later, first| parts(later) == parts(first));
     all
-}
-
-fn shown(model: &Model, message: &Message, preposition: &str, peer: Option<Loc>) -> String {
-    MessagePattern::exactly(message, peer).text(model, preposition)
-}
-
-fn or_else(sentences: Vec<String>, none: impl FnOnce() -> String) -> Vec<String> {
-    if sentences.is_empty() { vec![none()] } else { sentences }
 }

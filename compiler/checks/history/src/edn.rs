@@ -9,10 +9,12 @@ mod reader;
 
 use std::fmt::{self, Display};
 
+use evc_deployment::contrast::shortened;
+
 pub use reader::{Notation, Unreadable, blank, read};
 
-/// The greatest number of characters of a value that a message quotes.
-const QUOTED_MAX: usize = 60;
+/// The greatest width of a value that a message quotes.
+const QUOTED_COLUMNS_MAX: usize = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Value {
@@ -89,11 +91,10 @@ impl Display for Value {
     }
 }
 
-/// The start of a text in backticks, for a message.
+/// A shortened text in backticks, for a message.
 pub fn quoted(text: impl Display) -> String {
     let text = text.to_string();
     let shown = |c: char| if c.is_control() { c.escape_default().to_string() } else { c.into() };
-    let start: String = text.chars().take(QUOTED_MAX).map(shown).collect();
-    let more = if text.chars().count() > QUOTED_MAX { "…" } else { "" };
-    format!("`{start}{more}`")
+    let text: String = text.chars().map(shown).collect();
+    format!("`{}`", shortened(&text, QUOTED_COLUMNS_MAX))
 }

@@ -101,10 +101,12 @@ evc_tests::test_each! {
     log_refusals,
     log_times,
     log_wrappers,
+    long_values,
     misspelt_table,
     #[ignore = "slow"]
     mixed_runs,
     needed_states,
+    needless_requests,
     #[ignore = "slow"]
     near_copies,
     #[ignore = "slow"]

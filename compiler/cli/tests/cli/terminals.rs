@@ -85,6 +85,9 @@ fn charts_are_as_wide_as_their_terminal() {
     let whole = widest(&end_of(&mut evc(&arguments), b"").out);
     assert!(whole > Some(80), "the example is wider than a small terminal");
     assert_eq!(widest(&chart(200, &[])), whole);
+    let piped = end_of(&mut with(&arguments, &[("COLUMNS", "70")]), b"").out;
+    let piped = piped.lines().take_while(|line| !line.contains("events, "));
+    assert!(piped.map(|line| line.chars().count()).max() <= Some(70), "a pipe has a width too");
     assert!(widest(&chart(80, &[])) <= Some(80), "{}", chart(80, &[]));
     assert!(widest(&chart(200, &[("COLUMNS", "70")])) <= Some(70), "who sets it means it");
 }

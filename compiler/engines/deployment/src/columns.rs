@@ -1,4 +1,4 @@
-//! Measures and shortens text.
+//! Measures text, and breaks it into lines.
 //!
 //! The layout assumes a fixed-width font, so no font is needed to measure text.
 
@@ -13,31 +13,22 @@ pub fn printable(text: &str) -> String {
     text.chars().map(|c| if confuses(c) { '\u{fffd}' } else { c }).collect()
 }
 
-/// The text, or its beginning and end with an ellipsis in between if it is wider than
-/// `columns_max`.
-pub fn shortened(text: &str, columns_max: usize) -> String {
-    if columns(text) <= columns_max {
-        return text.to_owned();
+/// A text in lines, the first after `head` and the others after `margin`. A line is wider than
+/// `columns_max` only if it has a single word.
+pub fn lines(head: &str, margin: &str, text: &str, columns_max: usize) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut words = text.split_whitespace();
+    let mut line = format!("{head}{}", words.next().unwrap_or_default());
+    for word in words {
+        if columns(&line) + 1 + columns(word) > columns_max {
+            lines.push(std::mem::replace(&mut line, margin.to_owned()));
+        } else {
+            line.push(' ');
+        }
+        line.push_str(word);
     }
-    let room = columns_max.saturating_sub(1);
-    let tail_columns = room / 3;
-    let mut head = fitting(text.chars(), room - tail_columns);
-    let mut tail = fitting(text.chars().rev(), tail_columns);
-    // Avoids a double ellipsis if the text was shortened before.
-    for part in [&mut head, &mut tail] {
-        part.pop_if(|last| *last == '…');
-    }
-    head.into_iter().chain(['…']).chain(tail.into_iter().rev()).collect()
-}
-
-/// The longest prefix that is at most `columns_max` wide.
-fn fitting(chars: impl Iterator<Item = char>, columns_max: usize) -> Vec<char> {
-    let mut taken = 0;
-    let mut fits = |c: &char| {
-        taken += char_columns(*c);
-        taken <= columns_max
-    };
-    chars.take_while(|c| fits(c)).collect()
+    lines.push(line.trim_end().to_owned());
+    lines
 }
 
 /// The width of a text in columns.

@@ -9,18 +9,15 @@ use std::sync::Arc;
 use evc_runtime::trace::{self, Cause, Happening, Record, Trace};
 use evc_runtime::{Header, Loc, Value};
 
-use crate::columns::{printable, shortened};
-use crate::contrast;
+use crate::columns::printable;
+use crate::contrast::{Widths, contrasted, shortened};
 use crate::remembered::{Remembered, State};
 
 /// The greatest width of a state variable's value.
 const STATE_COLUMNS_MAX: usize = 1000;
 
-/// The width of a value that is shown beside the previous one, unless the changed parts need more.
-const CHANGE_COLUMNS: usize = 32;
-
-/// The greatest width of such a value.
-const CHANGE_COLUMNS_MAX: usize = 200;
+/// The widths of the old and the new value of a variable.
+const CHANGE_WIDTHS: Widths = Widths { shared: 32, differing: 200, distinct: 200 };
 
 /// An action of the environment, which is not an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -180,17 +177,12 @@ impl Journal {
         let changes = state.iter().filter(|variable| !now.state.contains(variable));
         let changes = changes.map(|variable @ (name, value)| {
             let spelling = remembered.spellings.variable(name);
-            let value = spelling.write(value);
             let before = now.state.iter().find(|(other, _)| other == name);
-            let (before, after) = match before {
-                Some((_, before)) => contrast::pair(
-                    spelling.write(before),
-                    value,
-                    CHANGE_COLUMNS,
-                    CHANGE_COLUMNS_MAX,
-                ),
-                None => (String::new(), contrast::alone(value, CHANGE_COLUMNS_MAX)),
-            };
+            let values = before.map(|(_, before)| before).into_iter().chain([value]);
+            let texts = values.map(|value| printable(&spelling.write(value).to_string()));
+            let mut texts = contrasted(&texts.collect::<Vec<_>>(), CHANGE_WIDTHS);
+            let after = texts.pop().expect("the new value has a text");
+            let before = texts.pop().unwrap_or_default();
             let (name, whole) = shown(&remembered, variable);
             Changed { name, before, after, whole }
         });

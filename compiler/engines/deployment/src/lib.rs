@@ -4,7 +4,7 @@
 //!
 //! The crate also has the record of a run besides its trace: a [`history`] stores incidents and
 //! states. [`Remembered`] names the variables of a state, with the help of [`roles`]; [`contrast`]
-//! and [`columns`] shorten their values.
+//! shortens the values of all reports, which [`columns`] measures.
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};

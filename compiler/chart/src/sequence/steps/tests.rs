@@ -58,7 +58,7 @@ fn each_step_is_told_with_what_it_changed() {
         e1 3  n2 receives ballot 7 from n1
                  Seen: [] → [7]
                  Round.done: false → true
-                 sends chosen [0; 1; 2; 3; 4; 5; 6; 7; …; 37; 38; 39] to client
+                 sends chosen [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19; 20; 21; 22; 23; 24; 25; 26; 27; 28; 29; 30; 31; 32; 33; 34; 35; 36; 37; 38; 39] to client
            4  n1 receives ballot 7 from itself; sends tick (after 100 ms) to n1
                  Seen: [] → [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19]
               n2 crashed

@@ -325,6 +325,22 @@ fn a_statement_names_its_node() {
 }
 
 #[test]
+fn a_proposed_mapping_counts_the_lines_that_it_leaves_out() {
+    let log = r#"10:00 Received {u p {"type":"add","value":1}}
+{"host":"p","msg":"got add","amount":5}
+{"host":"p","msg":"sent copy","amount":5}
+
+plain text
+{"host":"p","msg":"got"#;
+    let proposed = conform("unread-proposal", "", log.as_bytes(), &["--propose"]);
+    expect![[r##"
+        # A first mapping. Remove the `#` before each entry that you complete.
+        # left out: 3 lines not read, because evc finds no `msg` there; a `pattern` can describe other lines
+        #   a.log:1: 10:00 Received {u p {"type":"add","value":1}}
+        name = "$msg""##]].assert_eq(&proposed.out.lines().take(4).collect::<Vec<_>>().join("\n"));
+}
+
+#[test]
 fn a_proposed_mapping_lists_the_lines_and_can_be_completed() {
     let text =
         example("counter.log").replace("sent ack", "SendCopied").replace("\"seq\"", "\"position\"");

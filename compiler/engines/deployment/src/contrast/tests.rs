@@ -1,38 +1,25 @@
-use evc_runtime::text::{Written, eval};
-use evc_runtime::{Loc, Value};
+use std::collections::BTreeSet;
 
-use super::Contrast;
+use evc_runtime::rng::Rng;
+
+use super::{Widths, contrasted, shortened};
 use crate::columns::columns;
 
-/// Parses a value. Names of one letter are locations.
-fn value(text: &str) -> Value {
-    let is_name = |name: &str| name.len() == 1 || name.starts_with("replica");
-    eval(text, &|name| is_name(name).then(|| Value::Loc(Loc::new(name)))).expect(text)
-}
-
-/// The texts of some values that are shown beside each other.
-fn texts<const N: usize>(columns_max: usize, values: [&str; N]) -> [String; N] {
-    let values = values.map(value);
-    let mut contrast = Contrast::new(&values[0]);
-    values.iter().for_each(|value| contrast.add(value));
-    values.map(|value| contrast.text(Written::untyped(&value), columns_max))
-}
-
-fn pair(one: &Value, other: &Value, usual: usize, most: usize) -> (String, String) {
-    super::pair(Written::untyped(one), Written::untyped(other), usual, most)
+fn at_most(columns: usize) -> Widths {
+    Widths { shared: columns, differing: columns, distinct: columns }
 }
 
 #[test]
-fn what_agrees_is_cut() {
+fn shared_parts_are_left_out() {
     let cases = [
         // Values that fit are not shortened.
         (20, ["(1, [2; 3])", "(1, [2; 4])"], ["(1, [2; 3])", "(1, [2; 4])"]),
         (16, ["(1, [10; 11; 12; 13], a)", "(2, [10; 11; 12; 13], a)"], ["(1, …)", "(2, …)"]),
         (16, ["(1, [10; 11; 12; 13], a)", "(1, [10; 11; 12; 13], b)"], ["(…, a)", "(…, b)"]),
-        // Lists that differ in length.
+        // Lists may differ in length.
         (12, ["[10; 11; 12]", "[10; 11; 12; 13]"], ["[10; 11; 12]", "[…; 13]"]),
         (12, ["[11; 12; 13]", "[10; 11; 12; 13]"], ["[11; 12; 13]", "[10; …]"]),
-        // Maps are compared by key.
+        // Maps are compared by key, and sets by membership.
         (
             20,
             ["{1 -> true; 2 -> true}", "{1 -> true; 2 -> true; 3 -> false}"],
@@ -41,69 +28,158 @@ fn what_agrees_is_cut() {
         (
             20,
             ["{1 -> (a, true); 2 -> true}", "{1 -> (a, false); 2 -> true}"],
-            ["{1 -> (a, true); …}", "{1 -> (a, false); …}"],
+            ["{1 -> (…, true); …}", "{1 -> (…, false); …}"],
         ),
-        (14, ["{| 10; 11; 12 |}", "{| 10; 12 |}"], ["{| …; 11; … |}", "{| 10; 12 |}"]),
-        // Texts, including names of locations.
-        (12, ["replica-a-north-west", "replica-b-north-west"], ["replica-a…", "replica-b…"]),
+        (16, ["{| 10; 11; 12; 13 |}", "{| 10; 12; 13; 21 |}"], ["{| …; 11; … |}", "{| …; 21 |}"]),
         (
             16,
             ["inl (1, \"a long text of all\")", "inl (2, \"a long text of all\")"],
             ["inl (1, …)", "inl (2, …)"],
         ),
+        // Strings are compared word by word, whatever stands before them.
+        (
+            26,
+            ["put \"one,two,three,four,five,six\"", "get → \"one,two,four,three,five,six\""],
+            ["put \"one,two,three,four,…\"", "get → \"…,four,three,…\""],
+        ),
     ];
-    for (columns_max, values, shown) in cases {
-        assert_eq!(texts(columns_max, values), shown.map(str::to_owned), "{values:?}");
+    for (columns_max, texts, shown) in cases {
+        assert_eq!(contrasted(&texts, at_most(columns_max)), shown, "{texts:?}");
     }
 }
 
 #[test]
-fn parts_of_long_values_are_left_out_as_a_whole() {
-    let [one, other] = texts(12, ["[10; 11; 12; 13]", "[20; 21; 22; 23]"]);
-    assert_eq!((one.as_str(), other.as_str()), ("[10; 11; …]", "[20; 21; …]"));
-    assert_eq!(texts(12, ["[10; 11; 12; 13]"]), ["[10; 11; …]"]);
-    assert_eq!(texts(20, ["(1, [10; 11; 12; 13; 14; 15], a)"]), ["(1, [10; 11; …], a)"]);
-    assert_eq!(texts(24, ["{1 -> true; 2 -> true; 3 -> false}"]), ["{1 -> true; …}"]);
-}
-
-#[test]
-fn no_text_is_too_long() {
-    let values =
-        ["(1, [10; 11; 12], {a -> 1})", "(2, [10; 12], {a -> 1; b -> 2})", "(3, [], {->})"];
-    for columns_max in 4..40 {
-        for text in texts(columns_max, values) {
-            assert!(columns(&text) <= columns_max, "{text} in {columns_max}");
-        }
+fn a_single_text_keeps_its_ends() {
+    let cases = [
+        (12, "[10; 11; 12; 13]", "[10; 11; …]"),
+        (20, "(1, [10; 11; 12; 13; 14; 15], a)", "(1, [10; 11; …], a)"),
+        (24, "{1 -> true; 2 -> true; 3 -> false}", "{1 -> true; …}"),
+        (20, "{command := inl (\"a long key\", 7)}", "{command := inl (…)}"),
+        (30, "{mode := pessimistic; ok := true}", "{mode := pessimistic; …}"),
+        (20, "the divisor of this quotient is zero", "the divisor … zero"),
+        (10, "漢字 漢字 漢字", "漢字 …"),
+        // A gap of an earlier shortening joins the new one.
+        (14, "[10; 11; …; 18; 19]", "[10; 11; …]"),
+        // A word is not cut, but a digest is no word.
+        (8, "pessimistic", "…"),
+        (10, "0123456789abcdef0123456789abcdef01234567", "012345…567"),
+    ];
+    for (columns_max, text, shown) in cases {
+        assert_eq!(shortened(text, columns_max), shown);
     }
 }
 
 /// Trying each length, or each number of omitted parts, would take hours here.
 #[test]
-fn very_long_lists_are_shortened_like_short_ones() {
-    let list = |odd: i64| {
-        let element = |at: i64| Value::Int(if at % 2 == 0 { 100 } else { odd });
-        Value::List((0..40_000).map(element).collect())
-    };
-    assert_eq!(super::alone(Written::untyped(&list(1)), 16), "[100; 1; …; 1]");
-    let (one, other) = pair(&list(1), &list(2), 16, 16);
-    assert_eq!([one, other], ["[…; 1; …; …; 1]", "[…; 2; …; …; 2]"]);
+fn very_long_and_very_deep_values_are_shortened_like_others() {
+    let list = |odd: &str| format!("[{}]", vec![format!("100; {odd}"); 20_000].join("; "));
+    assert_eq!(shortened(&list("1"), 16), "[100; 1; …; 1]");
+    assert_eq!(
+        contrasted(&[list("1"), list("2")], at_most(16)),
+        ["[…; 1; …; 1; …]", "[…; 2; …; 2; …]"]
+    );
+    let deep = format!("{}Zero{}", "Succ (".repeat(50_000), ")".repeat(50_000));
+    assert_eq!(shortened(&deep, 16), "Succ (Succ (…))");
 }
 
 #[test]
 fn differences_may_be_wider_than_shared_parts() {
-    let view = |chain: &str| value(&format!("{{name := \"the only view\"; chain := [{chain}]}}"));
+    let view = |chain: &str| format!("{{name := \"the only view\"; chain := [{chain}]}}");
     let first = "{node := a; since := 1}";
-    let (before, after) =
-        pair(&view(&format!("{first}; {{node := b; since := 1}}")), &view(first), 32, 200);
+    let views = [view(&format!("{first}; {{node := b; since := 1}}")), view(first)];
     assert_eq!(
-        [before, after],
+        contrasted(&views, Widths { shared: 32, differing: 200, distinct: 200 }),
         ["{…; chain := […; {node := b; since := 1}]}", "{…; chain := […]}"]
     );
 }
 
 #[test]
-fn constructors_are_kept() {
-    let request = value("{command := inl (\"a long key\", 7)}");
-    assert_eq!(super::alone(Written::untyped(&request), 20), "{command := inl …}");
-    assert_eq!(super::alone(Written::untyped(&request), 12), "{inl …}");
+fn texts_that_would_read_alike_become_wider_or_get_numbers() {
+    let texts = ["{a := 1; long_name := some 1}", "{a := 1; long_name := some 2}"];
+    assert_eq!(
+        contrasted(&texts, Widths { shared: 12, differing: 12, distinct: 25 }),
+        ["{…; long_name := some 1}", "{…; long_name := some 2}"]
+    );
+    assert_eq!(contrasted(&texts, at_most(15)), ["{a := 1; …} #1", "{a := 1; …} #2"]);
+}
+
+/// No word is a part of another one, so a piece of a word is not in this list.
+const WORDS: [&str; 9] =
+    ["pessimistic", "true", "catch_up", "map-put", "4711", "~23", "9.5", "漢字", "Difference"];
+
+/// A random value. The word with the index `changed` in it, if it has that many, is `other`.
+struct RandomValue {
+    rng: Rng,
+    words: u64,
+    changed: u64,
+}
+
+impl RandomValue {
+    fn word(&mut self) -> String {
+        let word = WORDS.get(self.rng.below(WORDS.len() as u64) as usize).expect("it is an index");
+        self.words += 1;
+        if self.words == self.changed { "other" } else { word }.to_owned()
+    }
+
+    fn joined(&mut self, separator: &str, part: impl Fn(&mut Self) -> String) -> String {
+        let count = self.rng.within(1, 7);
+        (0..count).map(|_| part(self)).collect::<Vec<_>>().join(separator)
+    }
+
+    fn text(&mut self, depth: u64) -> String {
+        let Some(depth) = depth.checked_sub(1) else { return self.word() };
+        let inner = |this: &mut Self| this.text(depth);
+        let labelled = |this: &mut Self, sign| format!("{} {sign} {}", this.word(), inner(this));
+        match self.rng.below(8) {
+            0 => format!("[{}]", self.joined("; ", inner)),
+            1 => format!("({})", self.joined(", ", inner)),
+            2 => format!("{{| {} |}}", self.joined("; ", inner)),
+            3 => format!("{{{}}}", self.joined("; ", |this| labelled(this, ":="))),
+            4 => format!("{{{}}}", self.joined("; ", |this| labelled(this, "->"))),
+            5 => format!("{} ({})", self.word(), inner(self)),
+            6 => format!("\"{}\"", self.joined(",", |this| this.word() + " ]")),
+            _ => self.word(),
+        }
+    }
+}
+
+fn random_text(seed: u64, changed: u64) -> String {
+    RandomValue { rng: Rng::new(seed), words: 0, changed }.text(3)
+}
+
+#[test]
+fn short_forms_fit_have_whole_words_and_differ() {
+    let mut shortened_count = 0;
+    for seed in 0..1_000 {
+        let mut rng = Rng::new(seed);
+        let mut text = |_| random_text(seed + rng.below(2), rng.below(30));
+        let texts: Vec<String> = (0..=seed % 9).map(&mut text).collect();
+        let shared = rng.within(8, 60) as usize;
+        let differing = shared + rng.below(20) as usize;
+        let widths = Widths { shared, differing, distinct: differing + rng.below(20) as usize };
+        let short = contrasted(&texts, widths);
+        let count = |texts: &[String]| BTreeSet::from_iter(texts).len();
+        assert_eq!(count(&short), count(&texts), "seed {seed}: {short:?}");
+        for (text, short) in texts.iter().zip(&short) {
+            assert!(columns(short) <= widths.distinct, "seed {seed}: {short}");
+            let without_number = short.split(" #").next().expect("a text has a start");
+            let words = without_number.replace(" -> ", " ");
+            let words = words.split(|sign| " …,;:=|\"()[]{}".contains(sign));
+            for word in words.filter(|word| !word.is_empty()) {
+                assert!(word == "other" || WORDS.contains(&word), "seed {seed}: {short}");
+            }
+            shortened_count += usize::from(short != text);
+        }
+    }
+    assert!(shortened_count > 2_000, "only {shortened_count} texts were too long");
+}
+
+#[test]
+fn the_word_that_differs_is_shown() {
+    for seed in 0..1_000 {
+        let texts = [random_text(seed, 0), random_text(seed, 1 + seed % 30)];
+        let short = contrasted(&texts, Widths { shared: 20, differing: 120, distinct: 120 });
+        let has_other = |texts: &[String]| texts.iter().any(|text| text.contains("other"));
+        assert_eq!(has_other(&short), has_other(&texts), "seed {seed}: {short:?}");
+    }
 }

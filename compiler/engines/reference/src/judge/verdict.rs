@@ -3,10 +3,12 @@
 use std::fmt;
 
 use evc_base::joined;
+use evc_hir::Hir;
 use evc_runtime::text::Written;
 use evc_runtime::{Fault, Loc, Value};
 
 use crate::partial::Gap;
+use crate::spelling;
 
 /// The verdict on a claim for a finished run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -159,19 +161,85 @@ impl Vacuity {
     }
 }
 
+/// Writes a value, given the name that a violation has for it.
+type Writer<'a> = &'a dyn Fn(&str, &Shown) -> String;
+
+fn without_types(_name: &str, value: &Shown) -> String {
+    value.to_string()
+}
+
+impl Verdict {
+    /// The text, with values as the specification writes them.
+    pub fn spelled(&self, hir: &Hir) -> String {
+        self.written(&|name, value| value.spelled(name, hir))
+    }
+
+    /// The details of a violation follow on separate lines.
+    fn written(&self, write: Writer<'_>) -> String {
+        match self {
+            Self::Held(samples) if samples.is_empty() => "held".to_owned(),
+            Self::Held(samples) => format!("held for {}", listed(samples)),
+            Self::Violated(violation) => format!("violated{}", violation.written(write)),
+            Self::Vacuous(vacuity) => {
+                let violation = vacuity.violation().map(|violation| violation.written(write));
+                format!("vacuous: {vacuity}{}", violation.unwrap_or_default())
+            }
+            Self::NotEvaluated(obstacle) => format!("not evaluated: {obstacle}"),
+        }
+    }
+}
+
+impl Violation {
+    fn written(&self, write: Writer<'_>) -> String {
+        let mut text = String::new();
+        for Sighting { event, name, value } in &self.sightings {
+            text += &format!("\n  {event}: {name} = {}", write(name, value));
+        }
+        if let Some((action, specification)) = &self.disabled {
+            text += &format!("\n  `{action}` is not enabled in `{specification}` there");
+        }
+        for (at, (name, value)) in self.variables.iter().enumerate() {
+            let start = if at == 0 { "\n  where" } else { "," };
+            text += &format!("{start} {name} = {}", write(name, value));
+        }
+        if let Some(part) = &self.part {
+            text += &format!("\n  {}", part.written(write));
+        }
+        text
+    }
+}
+
+impl FalsePart {
+    /// A sentence without a full stop, with values as the specification writes them.
+    pub fn spelled(&self, hir: &Hir) -> String {
+        self.written(&|name, value| value.spelled(name, hir))
+    }
+
+    fn written(&self, write: Writer<'_>) -> String {
+        let place = self.definition.as_ref().map(|name| format!(" in `{name}`"));
+        let sentence = format!("`{}`{} is false", self.text, place.unwrap_or_default());
+        let values = self.values.iter();
+        let values: Vec<_> =
+            values.map(|(term, value)| format!("`{term}` is {}", write(term, value))).collect();
+        if values.is_empty() { sentence } else { format!("{sentence}: {}", joined(&values)) }
+    }
+}
+
+impl Shown {
+    /// The value that a violation calls `name`, as the specification writes it: `some 4`, not
+    /// `inl 4`.
+    pub fn spelled(&self, name: &str, hir: &Hir) -> String {
+        match self {
+            Self::Value(value) => spelling::text_of_named(hir, name, value),
+            Self::Event(_) | Self::Opaque => self.to_string(),
+        }
+    }
+}
+
 /// As text. The details of a violation follow on separate lines.
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Held(samples) if samples.is_empty() => f.write_str("held"),
-            Self::Held(samples) => write!(f, "held for {}", listed(samples)),
-            Self::Violated(violation) => write!(f, "violated{violation}"),
-            Self::Vacuous(vacuity) => {
-                let violation = vacuity.violation().cloned().unwrap_or_default();
-                write!(f, "vacuous: {vacuity}{violation}")
-            }
-            Self::NotEvaluated(obstacle) => write!(f, "not evaluated: {obstacle}"),
-        }
+        f.write_str(&self.written(&without_types))
     }
 }
 
@@ -179,30 +247,14 @@ impl fmt::Display for Verdict {
 /// with a line end.
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for Sighting { event, name, value } in &self.sightings {
-            write!(f, "\n  {event}: {name} = {value}")?;
-        }
-        if let Some((action, specification)) = &self.disabled {
-            write!(f, "\n  `{action}` is not enabled in `{specification}` there")?;
-        }
-        for (at, (name, value)) in self.variables.iter().enumerate() {
-            write!(f, "{} {name} = {value}", if at == 0 { "\n  where" } else { "," })?;
-        }
-        self.part.iter().try_for_each(|part| write!(f, "\n  {part}"))
+        f.write_str(&self.written(&without_types))
     }
 }
 
 /// As a sentence without a full stop.
 impl fmt::Display for FalsePart {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "`{}`", self.text)?;
-        self.definition.iter().try_for_each(|name| write!(f, " in `{name}`"))?;
-        f.write_str(" is false")?;
-        let values = self.values.iter().map(|(term, value)| format!("`{term}` is {value}"));
-        if !self.values.is_empty() {
-            write!(f, ": {}", joined(&values.collect::<Vec<_>>()))?;
-        }
-        Ok(())
+        f.write_str(&self.written(&without_types))
     }
 }
 
