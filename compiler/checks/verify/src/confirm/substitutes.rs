@@ -10,9 +10,16 @@ use evc_search::{Choice, Flight};
 use crate::error::Outcome;
 use crate::system::setup::Setup;
 
+#[cfg(test)]
+mod tests;
+
 /// The distance of two locations. A message has no sender, but often names it, and a message of
 /// another sender is a worse substitute than one with other numbers.
-const LOCATION_DISTANCE: usize = 100;
+const LOCATION_DISTANCE: u64 = 10_000;
+
+/// The distance of two other values that differ. Two numbers have it plus their difference, up to
+/// twice as much, because a removed step changes an index or a stamp only a little.
+const PART_DISTANCE: u64 = 10;
 
 impl Setup<'_> {
     /// The possible ones of some choices, with substitutes for the others where there are any.
@@ -65,13 +72,16 @@ pub(crate) fn substitute<'c>(
 }
 
 /// How much two values of one type differ: mostly, the number of their different fields.
-fn distance(one: &Value, other: &Value) -> usize {
+fn distance(one: &Value, other: &Value) -> u64 {
     match (one, other) {
         _ if one == other => 0,
         (Value::Loc(_), Value::Loc(_)) => LOCATION_DISTANCE,
+        (Value::Int(this), Value::Int(that)) => {
+            PART_DISTANCE + this.abs_diff(*that).min(PART_DISTANCE)
+        }
         _ if let Some((these, those)) = one.components().zip(other.components()) => {
             these.iter().zip(those).map(|(this, that)| distance(this, that)).sum()
         }
-        _ => 1,
+        _ => PART_DISTANCE,
     }
 }
