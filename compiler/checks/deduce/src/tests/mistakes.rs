@@ -88,6 +88,25 @@ pub const RAFT: &[Mistake] = &[
         "number = map-get 0 origin office.numbers + 1",
         "number >= map-get 0 origin office.numbers",
     ),
+    // A leader puts its own pending command into a forwarded proposal.
+    breaks(
+        "accept_keeps",
+        "on forward slf proposal s = accept slf proposal s",
+        "on forward slf proposal s = \
+         accept slf {proposal with cmd := map-get proposal.cmd proposal.number s.pending} s",
+    ),
+    // A follower forwards a command under another number.
+    breaks(
+        "forwards_requested",
+        "(get_Follower s.role) proposal}",
+        "(get_Follower s.role) {proposal with number := number + 1}}",
+    ),
+    // A leader writes another command than it has accepted.
+    breaks(
+        "nodes_requested",
+        "write slf (inl proposal)",
+        "write slf (inl {proposal with cmd := map-get proposal.cmd number s.pending})",
+    ),
     // A read is answered without a majority.
     breaks("has_read", "is_current basis & ", ""),
     // A read is answered before the leader's commits are applied.
