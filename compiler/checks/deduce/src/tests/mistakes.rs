@@ -213,6 +213,12 @@ pub const PBFT: &[Mistake] = &[
     breaks("results_computed", "if reads then quorum else", "if reads then faults else"),
     // A proxy sends its client another result than it has accepted.
     breaks("results_computed", "(client slf) m.result}", "(client slf) (hd (map-values replies))}"),
+    // A replica answers each read from the first value.
+    breaks("reads_answered", "run who m.wish s.service.value", "run who m.wish first_value"),
+    // A replica answers a read before it has performed what it has prepared.
+    breaks("reads_answered", "number > s.service.last & isl slot.prepared", "false"),
+    // A proxy trusts f + 1 replies to a read.
+    breaks("fresh_reads", "if reads then quorum else", "if reads then faults + 1 else"),
 ];
 
 pub const FOUR_FIFTHS: &[Mistake] = &[
