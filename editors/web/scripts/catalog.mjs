@@ -24,6 +24,9 @@ function add(path, texts) {
   }
 }
 
+/** The configurations that released addresses imply, for the examples in which another one would now come first. */
+const USUAL_CONFIGURATIONS = { aneris: "swap.toml" };
+
 /** The entry for the folder of an example, if it has a specification and a configuration. */
 function example(id, texts) {
   const folder = `/examples/${id}`;
@@ -39,7 +42,9 @@ function example(id, texts) {
   add(`${folder}/${specification}`, texts);
   // A configuration with `[verify]` is small enough for a search.
   const isSmall = (name) => /^\[verify[\].]/m.test(texts[`${folder}/${name}`]) && name !== "full.toml";
-  const configurations = [...own.filter(isSmall), ...own.filter((name) => !isSmall(name))];
+  const sorted = [...own.filter(isSmall), ...own.filter((name) => !isSmall(name))];
+  const usual = USUAL_CONFIGURATIONS[id] ?? sorted[0];
+  const configurations = [usual, ...sorted.filter((name) => name !== usual)];
   const [heading, introduction] = read(`${folder}/README.md`).split("\n\n");
   // An introduction that ends in a colon leads to a command for a terminal.
   const guide = linked(`${introduction.replace(/:$/, ".")} [More](README.md)`, `examples/${id}/README.md`);

@@ -182,6 +182,21 @@ fn mistakes_are_found_in_every_order_of_messages() {
 
 #[test]
 #[ignore = "long"]
+fn aneris_delivers_although_a_voter_has_crashed() {
+    let liveness = ["--check", "termination", "--check", "relay"];
+    let Ended { status, out, err } = verify(examples(), "aneris", "crashed", &liveness);
+    assert_eq!(status, Some(0), "{out}{err}");
+    for claim in ["validity", "uniqueness", "agreement", "termination", "relay"] {
+        assert!(out.contains(&format!(" {claim}: held\n")), "{claim}: {out}");
+    }
+    let waits_for_all =
+        mistaken("two-thirds", "quorum = 2 * faults + 1", "quorum = 3 * faults + 1");
+    let Ended { status, out, err } = verify(&waits_for_all, "aneris", "crashed", &liveness);
+    assert!(status == Some(1) && out.contains("let termination: violated"), "{out}{err}");
+}
+
+#[test]
+#[ignore = "long"]
 fn paxos_gets_what_the_voters_can_decide() {
     let verified = |examples: &Path| {
         run(&["verify", &examples.join("handover/one-slot.evml").display().to_string()])

@@ -233,10 +233,10 @@ fn aneris_stays_undecided_without_a_handover() {
 fn aneris_hands_over_a_slot_under_attack() {
     let case = Case::new("handover", ANERIS, &[]);
     expect![[r#"
-        attack on termination: fulfilled after 4340 steps and 242 ms by `Delivered (1, (c1, 1), inr 10)`
+        attack on termination: fulfilled after 4340 steps and 242 ms by `Delivers (1, (c1, 1), inr 10)`
           the attacker gives up: it reaches a state in which every next message settles the outcome
-            `pax_propose` to s1 leads to `Delivered (1, (c1, 1), inr 10)`
-            `pax_propose` to s1 leads to `Delivered (3, (c1, 1), inr 10)`
+            `pax_propose` to s1 leads to `Delivers (1, (c1, 1), inr 10)`
+            `pax_propose` to s1 leads to `Delivers (3, (c1, 1), inr 10)`
     "#]].assert_eq(&case.attack("termination --trace TRACE", 0));
     let events = case.events();
     assert_delays(&events, 1, 20);
