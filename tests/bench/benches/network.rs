@@ -51,7 +51,8 @@ const LOADS: [(usize, i64); 2] = [(64, 10_000), (1, 1_000)];
 const BY_HAND: &str = "Paxos by hand, bare sockets";
 const PAXOS: &str = "Paxos";
 const TWO_THIRDS: &str = "2/3";
-const ANERIS: &str = "aneris";
+const ANERIS_WITH_TWO_THIRDS: &str = "aneris with 2/3";
+const ANERIS_WITH_PAXOS: &str = "aneris with Paxos";
 
 fn main() {
     if let Some((kind, config, locs)) = programs::role() {
@@ -61,6 +62,7 @@ fn main() {
             BY_HAND => serve_by_hand(&Paxos::new(), &config, locs),
             PAXOS => serve(&Paxos::new(), &config, locs),
             TWO_THIRDS => serve(&TwoThirds::new(), &config, locs),
+            // The nodes are the same for both protocols: the client asks for the change.
             _ => serve(&Aneris::new(), &config, locs),
         };
     }
@@ -71,7 +73,8 @@ fn main() {
         start(&runtime, BY_HAND, Paxos::new(), ROLES, &mut nodes),
         start(&runtime, PAXOS, Paxos::new(), ROLES, &mut nodes),
         start(&runtime, TWO_THIRDS, TwoThirds::new(), FOUR, &mut nodes),
-        start(&runtime, ANERIS, Aneris::new(), SERVERS, &mut nodes),
+        start(&runtime, ANERIS_WITH_TWO_THIRDS, Aneris::new(), SERVERS, &mut nodes),
+        start(&runtime, ANERIS_WITH_PAXOS, Aneris::with_paxos(), SERVERS, &mut nodes),
     ];
     println!("| over TCP | decisions/s | p50 | p99 |\n|---|---:|---:|---:|");
     for (outstanding, commands) in LOADS {

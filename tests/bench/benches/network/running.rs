@@ -54,7 +54,22 @@ impl<S: System> Running<S> {
         let client = Client::open(&config, system.schema(), beginning, &to);
         let client = runtime.block_on(client);
         let decided = BTreeMap::new();
-        Self { name, system, client, asked: 0, decided }
+        let mut running = Self { name, system, client, asked: 0, decided };
+        runtime.block_on(running.prepare());
+        running
+    }
+
+    /// Sends the preparations of the system, and waits until they have taken effect.
+    async fn prepare(&mut self) {
+        let preparations = self.system.preparations();
+        for (to, msg) in &preparations {
+            self.client.send(*to, msg);
+        }
+        self.client.flush().await;
+        for _ in &preparations {
+            let answer = self.client.receive().await;
+            assert!(self.system.confirms_preparation(&answer), "to the client: {answer:?}");
+        }
     }
 
     async fn work(&mut self, commands: i64, outstanding: usize) -> Taken {

@@ -23,6 +23,17 @@ pub trait System {
     /// The messages as generated Rust has them.
     fn schema(&self) -> Self::Schema;
 
+    /// Returns the messages that a client sends once, before its first command. Each has one
+    /// answer.
+    fn preparations(&self) -> Vec<(Loc, Self::Msg)> {
+        Vec::new()
+    }
+
+    /// Whether an answer says that a preparation has taken effect.
+    fn confirms_preparation(&self, _answer: &Self::Msg) -> bool {
+        false
+    }
+
     /// Sends what asks for a command.
     fn ask(&self, cmd: i64, send: &mut dyn FnMut(Loc, Self::Msg));
 
@@ -211,6 +222,8 @@ pub struct Aneris {
     example: Example,
     client: Loc,
     params: Fixed<spec::aneris::Params<i64>>,
+    /// Whether the replicas change to Paxos before the first command.
+    uses_paxos: bool,
 }
 
 impl Aneris {
@@ -222,7 +235,12 @@ impl Aneris {
         // Both replicas tell one client.
         let clients = Function::new(move |_| Ok([client].into_iter().collect()));
         let params = Params { opeq: Function::equality(), clients, ..params };
-        Self { example, client, params: Fixed::new(params) }
+        Self { example, client, params: Fixed::new(params), uses_paxos: false }
+    }
+
+    /// Returns the same service, with Paxos in place of 2/3-consensus.
+    pub fn with_paxos() -> Self {
+        Self { uses_paxos: true, ..Self::new() }
     }
 }
 
@@ -236,6 +254,20 @@ impl System for Aneris {
 
     fn schema(&self) -> Self::Schema {
         Self::Schema::new()
+    }
+
+    // A `swap` needs the monitor's key. A replica also asks for Paxos if a slot is overdue, and
+    // there is no slot 0 that it would have to hand over.
+    fn preparations(&self) -> Vec<(Loc, Self::Msg)> {
+        if !self.uses_paxos {
+            return Vec::new();
+        }
+        self.params.replicas.iter().map(|replica| (*replica, Self::Msg::Overdue(0))).collect()
+    }
+
+    fn confirms_preparation(&self, answer: &Self::Msg) -> bool {
+        let Self::Msg::Deliver(_, _, Sum::Inl(protocol)) = answer else { return false };
+        protocol.as_str() == "paxos"
     }
 
     fn ask(&self, cmd: i64, send: &mut dyn FnMut(Loc, Self::Msg)) {
