@@ -1,9 +1,10 @@
 //! All runs, for any number of processes.
 //!
-//! [`prove`] compares the `compiled` automata with their classes, proves the claims by induction, and learns
-//! lemmas if the specification has no proof. A short search, the `trial`, then looks for a run that
-//! violates a proved claim, and another one for a run that violates a claim without a proof.
-//! [`prove_draft`] first checks the lemmas on simulated `runs`, and can try a part of a proof.
+//! [`prove`] compares the `compiled` automata with their classes, proves the claims by induction,
+//! and learns lemmas if the specification has no proof. A short search, the `trial`, then looks for
+//! a run that violates a proved claim, and another one for a run that violates a claim without a
+//! proof. [`prove_draft`] first checks the lemmas on simulated `runs`, and can try a part of a
+//! proof.
 
 mod breach;
 mod chart;

@@ -63,8 +63,9 @@ pub struct Compared {
 }
 
 impl Compared {
-    /// Compares the systems from which `evc build` generates Rust, and returns the first result that
-    /// is no proof, or else the last. `lowering` is [`Lowering::Rust`] or [`Lowering::NoPasses`].
+    /// Compares the systems from which `evc build` generates Rust, and returns the first result
+    /// that is no proof, or else the last. `lowering` is [`Lowering::Rust`] or
+    /// [`Lowering::NoPasses`].
     ///
     /// # Errors
     /// If the specification cannot be lowered, or the solver fails.
@@ -177,12 +178,10 @@ pub(super) fn decisive(all: &[Compared]) -> Option<&Compared> {
 pub(super) fn verdict(all: &[Compared], sources: &SourceMap) -> (Answer, String) {
     let decisive = decisive(all).expect("a system has been compared");
     let (answer, words) = text::sameness(&decisive.sameness, sources);
-    let covered = match answer {
-        Answer::Yes => {
-            let proved = all.iter().filter(|it| it.is_proved());
-            joined(&proved.map(|it| it.lowering.words().to_owned()).collect::<Vec<_>>())
-        }
-        Answer::No | Answer::Unknown => decisive.lowering.words().to_owned(),
-    };
-    (answer, format!("{words}, for {covered}"))
+    if answer != Answer::Yes {
+        return (answer, format!("{words} (in the system for {})", decisive.lowering.words()));
+    }
+    let proved = all.iter().filter(|it| it.is_proved());
+    let covered: Vec<String> = proved.map(|it| it.lowering.words().to_owned()).collect();
+    (answer, format!("{words}, for {}", joined(&covered)))
 }

@@ -246,7 +246,7 @@ fn refuse_senseless(arguments: &Arguments) -> Outcome {
             .help("leave out `--variant`, `--tls` and `--from`"));
     }
     if arguments.release && (arguments.emit != Emit::Crate || variant == Variant::Interpreted) {
-        return Err(environment("`--release` only changes how cargo compiles a package")
+        return Err(environment("`--release` is only for a package of Rust that cargo compiles")
             .help("leave out `--release`"));
     }
     let why = match variant {

@@ -9,6 +9,7 @@ use expect_test::expect;
 use crate::command::{Ended, end_of, evc, folder, root, run_in};
 use crate::solver::has_solver;
 
+mod compilation;
 mod contracts;
 mod drafts;
 mod includes;
@@ -83,7 +84,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
     }
     let files = Files::new("raft", RAFT);
     expect![[r#"
-        compiled as defined: proved
+        compiled as defined: proved, for the interpreter, Rust and the proof
         lemma votes_remembered: proved
         lemma one_vote: proved
         lemma voters_voted: proved
@@ -100,11 +101,11 @@ fn a_proof_names_its_lemmas_and_assumptions() {
     "#]]
     .assert_eq(&files.text("prove p.evml --check election_safety", 0));
     expect![[r#"
-        compiled as defined: proved
+        compiled as defined: proved, for the interpreter, Rust, the variant `no-passes` and the proof
     "#]]
     .assert_eq(&files.text("prove p.evml --same", 0));
     expect![[r#"
-        compiled as defined: proved
+        compiled as defined: proved, for the interpreter, Rust and the proof
         memory asked: proved
         guarantee leaders_lead: proved
         links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
@@ -213,7 +214,7 @@ fn mistakes_in_a_proof_have_their_places() {
         text += &files.text("prove p.evml", 1);
     }
     expect![[r#"
-        compiled as defined: proved
+        compiled as defined: proved, for the interpreter, Rust and the proof
         error: there is no claim `single_us`
           help: did you mean `single_use`?
         error[EV0010]: expected a definition or a claim, found a declaration that changes the system
@@ -236,7 +237,7 @@ fn mistakes_in_a_proof_have_their_places() {
                found `Bool`
           = help: to turn a `Bool` into a number, write `if b then 1 else 0`
 
-        compiled as defined: proved
+        compiled as defined: proved, for the interpreter, Rust and the proof
         error[EV0314]: expected a state, found a class that does not always have one value
           ┌─ p.proof:1:34
           │
@@ -245,7 +246,6 @@ fn mistakes_in_a_proof_have_their_places() {
           │
           = help: use `was-observed` for its past values
 
-        compiled as defined: proved
         error[EV0090]: a proof cannot use this: `was-sent` needs the class of a message, such as `vote'base`
           ┌─ p.proof:1:34
           │
@@ -273,7 +273,6 @@ let d l : Int = variable-at "Success.Answered" l 1 ;;"#,
     files.write("proof", r#"let e l = variable-at "Success.Answered" l 1 ;;"#);
     text += &files.text("prove .", 1);
     expect![[r#"
-        compiled as defined: not evaluated: p.evml:98:16: it spawns machines
         error[EV0101]: unknown spawned machine `Sucess`
           ┌─ p.proof:1:23
           │
@@ -306,7 +305,6 @@ let d l : Int = variable-at "Success.Answered" l 1 ;;"#,
           │
           = help: `evc dump --phase ir` shows the machine `Success`
 
-        compiled as defined: not evaluated: p.evml:98:16: it spawns machines
         error[EV0090]: a proof cannot use this: this part has a generic type: annotate it
           ┌─ p.proof:1:11
           │

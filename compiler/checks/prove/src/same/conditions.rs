@@ -21,7 +21,7 @@ use crate::same::frame::{Code, Event, Frame};
 use crate::same::graph::{Graph, Memory, NodeId};
 use crate::same::mapping::{Mapping, Place, element, singletons};
 use crate::same::outcome::Aspect;
-use crate::same::symbolic::{Encoder, Loop, Value};
+use crate::same::symbolic::{Approximation, Encoder, Loop, Value};
 use crate::same::unit::{Pairing, Unit, action_at};
 use crate::term::Term;
 
@@ -409,7 +409,8 @@ impl<'a> Encoding<'_, 'a> {
         Ok(Occurrence { message, body, action, state, groups })
     }
 
-    /// Executes the action of an event. Returns the execution at its end, and what it has collected.
+    /// Executes the action of an event. Returns the execution at its end, and what it has
+    /// collected.
     fn execute(
         &mut self,
         occurrence: &Occurrence<'a>,
@@ -432,6 +433,19 @@ impl<'a> Encoding<'_, 'a> {
         let memories = self.memories(state);
         let status = self.status(&memories, &self.event.is_first.clone())?;
         self.encoder.assumptions.push(self.runs(&status));
+        // A machine exists only where it is placed. Its state does not show that: a `>>=` with
+        // sub-processes is live even where its source never is.
+        let (_, at_start) = self.classes_at_start()?;
+        self.encoder.assumptions.push(self.runs(&at_start));
+        if self.encoder.approximation == Approximation::Under {
+            // A model with sub-processes that cannot have been started would show no difference.
+            for (id, memory) in &memories {
+                if matches!(self.sides.graph().nodes[*id].memory, Some(Memory::SubProcesses)) {
+                    let is_childless = self.encoder.truth(memory)?;
+                    self.encoder.assumptions.push(at_start.live[*id].or(&is_childless));
+                }
+            }
+        }
         let is_recorded = self.is_halting_recorded(state, &status)?;
         self.encoder.assumptions.extend(is_recorded);
         Ok((memories, status))

@@ -89,6 +89,8 @@ pub(super) struct SubProcess {
     pub(super) span: Span,
     /// The variables that hints name, by the paths that end in them.
     pub(super) variables: BTreeMap<Vec<Access>, Pure>,
+    /// Whether one of its free variables holds a function or a class.
+    pub(super) captures_code: bool,
     pub(super) graph: Graph,
 }
 

@@ -142,9 +142,11 @@ impl<'a> Pairing<'a> {
         let machine = &self.compiled[hint.machine];
         let mut arguments: Vec<Option<Part>> = vec![None; machine.arguments()];
         let mut constraints = Vec::new();
-        // Lowering knows the code of a function that a class produces, and no hint says so.
+        // Lowering knows the code of a function that a class produces, or that a `let` chooses, and
+        // no hint says so.
         let mut starting_values = sub_process.graph.starting_values.iter();
-        let mut is_exact = starting_values.all(|identity| self.result_type(*identity).is_data());
+        let mut is_exact = !sub_process.captures_code
+            && starting_values.all(|identity| self.result_type(*identity).is_data());
         for captured in &hint.captures {
             let (expected, ty) = match &captured.value {
                 CapturedValue::Argument(id) => (Expected::Argument(id.index()), &machine[*id].ty),

@@ -59,7 +59,7 @@ fn the_first_failure_ends_a_proof_and_leaves_its_query() {
     let files = four_fifths("failure");
     plant_mistake(&files);
     expect![[r#"
-        compiled as defined: proved
+        compiled as defined: proved, for the interpreter and Rust
         method: path by path, chosen by `lies` at p.proof:15:53
         lemma rounds_rise: not proved: the solver cannot show it on `propose`
           note: the test at p.evml:111:6 holds

@@ -317,7 +317,7 @@ fn a_plain_proof_can_be_tried_in_parts() {
         files.text("prove p.evml --check election_safety --first --progress --query p.smt2", 3);
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with(' '));
     expect![[r#"
-        compiled as defined: proved
+        compiled as defined: proved, for the interpreter, Rust and the proof
         lemma one_vote: not proved: this step may break it
         lemma voters_voted: not proved: it may need `one_vote`
         lemma elected_by_majority: not proved: it may need `one_vote`

@@ -40,7 +40,7 @@ fn a_ranking_prints_its_assumptions_and_its_errors() {
     files.write("toml", CONFIGURATION);
     files.write("proof", RANK);
     expect![[r#"
-        compiled as defined: proved
+        compiled as defined: proved, for the interpreter, Rust and the proof
         guarantee told: proved, assuming `fair delivery`
         links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
         nodes: each may stop; none lies, or restarts without its state

@@ -61,8 +61,8 @@ impl<'a> Instance<'a> {
         Ok(Self { applies: encoder.short(&Ty::Bool, Term::all(facts)), arguments })
     }
 
-    /// The machine for the sub-process that a value starts in `parent`. The unit applies only if the
-    /// machine inherits its arguments.
+    /// The machine for the sub-process that a value starts in `parent`. The unit applies only if
+    /// the machine inherits its arguments.
     fn started_by(
         value: Value<'a>,
         unit: &Unit<'a>,
@@ -250,8 +250,8 @@ impl<'a> Encoding<'_, 'a> {
         self.defined(|_, encoder| encoder.each(values, &start))
     }
 
-    /// Assumes what follows if a group is silent, and returns whether it is. A silent group produces
-    /// nothing, and loses no machine.
+    /// Assumes what follows if a group is silent, and returns whether it is. A silent group
+    /// produces nothing, and loses no machine.
     fn assume_silence(
         &mut self,
         delegation: NodeId,

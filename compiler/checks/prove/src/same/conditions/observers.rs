@@ -1,8 +1,8 @@
 //! The conditions on the variable in which a machine with observed classes records that its main
 //! class has halted.
 //!
-//! Such a machine never stops, because the observed classes go on. It needs the variable to offer no
-//! more actions.
+//! Such a machine never stops, because the observed classes go on. It needs the variable to offer
+//! no more actions.
 
 use evc_ir::{Ty, VarId};
 

@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use evc_base::Span;
+use evc_hir::ty::{Con, View};
 use evc_hir::{ClassForm, Expr, ExprKind, LocalId, scope};
 use evc_ir::hints::{Access, SpawnHint};
 
@@ -72,10 +73,20 @@ impl<'s> Builder<'s> {
             let span = class.expr.span;
             let own_hints = hints.iter().filter(|hint| hint.class == span);
             let variables = self.hinted_variables(&class, own_hints.copied());
-            found.push(SubProcess { conditions: conditions.to_vec(), span, variables, graph });
+            let captures_code = self.captures_code(&class);
+            let conditions = conditions.to_vec();
+            found.push(SubProcess { conditions, span, variables, captures_code, graph });
         }
         self.name = outer_name;
         Ok(())
+    }
+
+    /// Whether a free variable of a class holds a function or a class.
+    fn captures_code(&self, class: &Application) -> bool {
+        let is_code = |view: View<'_>| matches!(view, View::Con(Con::Arrow | Con::Class, _));
+        let variables = class.expr.free_variables();
+        let mut uses = variables.into_iter().filter_map(|id| first_use(&class.expr, id));
+        uses.any(|variable| self.hir.types.any(variable.ty, &is_code))
     }
 
     /// Takes one step towards the outermost combinator or function; `None` if there is no step.

@@ -41,6 +41,40 @@ fn each_form_of_delegation_is_compiled_as_defined() {
     assert_eq!(open, [""; 0]);
 }
 
+/// No sub-process exists where the source of its `>>=` is not placed.
+#[test]
+fn a_delegation_with_a_placed_source_is_compiled_as_defined() {
+    let Some(mut solver) = solver() else { return };
+    for class in [
+        r"(a'base @ {sink}) >>= (\n. Output (\l. {n}))",
+        r"(a'base @ {sink}) >>= (\n. (\l.\x. {n + x}) o b'base)",
+        r"(if p > 0 then a'base else Null) >>= (\n. Output (\l. {n}))",
+        r"a'base >>= (\n. (b'base @ {sink}) >>= (\m. (\l.\x. {n + m + x}) o Many))",
+        r"((a'base @ {sink}) >>= (\n. (\l.\x. {n + x}) o b'base)) || b'base",
+    ] {
+        let analysis = from_class(class);
+        let result = text(&compare(&analysis, &lowered(&analysis), &mut solver));
+        assert_eq!(result, "equal", "{class}");
+    }
+}
+
+/// Lowering knows which function it is, but the check considers all starting values.
+#[test]
+fn a_function_that_a_known_starting_value_chooses_is_no_difference() {
+    let Some(mut solver) = solver() else { return };
+    for class in [
+        r"((\l.\x. {(x, true)}) o a'base) >>= (\(n, up).
+            let f = if up then (\y. y + n) else (\y. y - n) in (\l.\y. {f y}) o b'base)",
+        r"((\l.\x. {inl x}) o a'base) >>= (\e.
+            let f = case e of inl n => (\y. y + 1) of inr u => (\y. y + u + 2)
+            in (\l.\y. {f y}) o b'base)",
+    ] {
+        let analysis = from_class(class);
+        let result = compare(&analysis, &lowered(&analysis), &mut solver);
+        assert!(!matches!(result, Sameness::Differs(_)), "{class}: {}", text(&result));
+    }
+}
+
 #[test]
 fn mistakes_in_delegations_are_seen_or_change_nothing() {
     let Some(mut solver) = solver() else { return };
@@ -148,7 +182,8 @@ fn step_before_spawns(block: &mut Vec<Stmt>, at: usize) {
     let mut has_spawn = false;
     visit::each_stmt(&block[..at], &mut |stmt| {
         has_spawn |= matches!((&stmt.kind, &step.kind),
-            (StmtKind::Spawn { group, .. }, StmtKind::Step { group: stepped, .. }) if group == stepped);
+            (StmtKind::Spawn { group, .. }, StmtKind::Step { group: stepped, .. })
+                if group == stepped);
     });
     block.insert(if has_spawn { 0 } else { at }, step);
 }
@@ -253,7 +288,7 @@ fn mistakes_in_the_sub_processes_of_two_thirds_are_rejected() {
         a spawn is dropped: {"differs": 4, "noticed in runs": 3}
         a spawn is doubled: {"differs": 4, "noticed in runs": 3}
         arguments are exchanged: {"differs": 2, "noticed in runs": 1}
-        a step is dropped: {"differs": 9, "noticed in runs": 7, "undecided": 1}
+        a step is dropped: {"differs": 10, "noticed in runs": 7}
         a step comes before a spawn: {"differs": 4, "noticed in runs": 3}
         two steps are exchanged: {}
         a stop is dropped: {"differs": 3, "noticed in runs": 2}

@@ -1,5 +1,7 @@
 //! Differential testing of two systems by the interpreter, as an independent oracle.
 
+use std::hash::{Hash, Hasher};
+
 use evc_base::SourceMap;
 use evc_interp::{Machine, Message, Program};
 use evc_ir::System;
@@ -14,6 +16,24 @@ const EVENTS: usize = 40;
 
 /// The size of the states at which a run ends: a bag of states can grow exponentially.
 const SIZE_MAX: usize = 400;
+
+/// The same limit for whole machines and their sends, in hashed bytes. Sub-processes can multiply,
+/// too, and no variable shows them.
+const HASHED_BYTES_MAX: u64 = 20_000;
+
+/// A hasher that only counts its bytes.
+#[derive(Default)]
+struct ByteCounter(u64);
+
+impl Hasher for ByteCounter {
+    fn write(&mut self, bytes: &[u8]) {
+        self.0 += bytes.len() as u64;
+    }
+
+    fn finish(&self) -> u64 {
+        self.0
+    }
+}
 
 /// The names of the locations in random values.
 const LOCATIONS: [&str; 4] = ["n", "m", "c", "d"];
@@ -64,7 +84,14 @@ fn differ_later(system: &System, mut machines: [Machine; 2], rng: &mut Rng) -> b
         }
         machines = next;
         let variables = machines.iter().flat_map(Machine::variables);
-        if variables.map(evc_random::size).sum::<usize>() > SIZE_MAX {
+        let mut counter = ByteCounter::default();
+        machines.hash(&mut counter);
+        for send in first.sent.sends() {
+            send.msg.hash(&mut counter);
+        }
+        if variables.map(evc_random::size).sum::<usize>() > SIZE_MAX
+            || counter.finish() > HASHED_BYTES_MAX
+        {
             break;
         }
     }
