@@ -51,8 +51,10 @@ impl Case {
             return None;
         }
         let nodes: Vec<Loc> = self.scope.deployment.config.internal().collect();
-        let remark = self.reference.remark_on_foreign_states(claim, &nodes, self.liars());
-        remark.unwrap_or_else(|obstacle| Some(format!("its nodes are unknown: {obstacle}")))
+        match self.reference.foreign_states(claim, &nodes, self.liars()) {
+            Ok(foreign) => foreign.map(|foreign| foreign.remark()),
+            Err(obstacle) => Some(format!("its nodes are unknown: {obstacle}")),
+        }
     }
 
     /// The text without its last line.

@@ -29,7 +29,8 @@
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes begin
 //! with another version. `growth` measures some mixed runs, to explain why a search does not end.
 //! `observed_fault` handles faults in classes that only claims observe, and `plan/vacuity`
-//! looks for a run to which a claim applies. `unreached` lists the parts of the specification that
+//! looks for a run to which a claim applies. `plan/frozen` checks that a verdict does not rest on a
+//! state that its node does not run. `unreached` lists the parts of the specification that
 //! no round has seen.
 //!
 //! Two facts are side effects of computing steps, and each carries its own certainty: the values

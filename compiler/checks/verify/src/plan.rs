@@ -13,7 +13,7 @@ use evc_search::{Coverage, Delays, Faults, Limit, Strategy};
 use crate::confirm::confirmation::{affordable_work, confirm};
 use crate::confirm::counterexample::Found;
 use crate::confirm::random_runs;
-use crate::error::{Conflict, Outcome, VerifyError};
+use crate::error::{Conflict, Outcome, VerifyError, input};
 use crate::mixed;
 use crate::mixed::Portfolio;
 use crate::mixed::growth;
@@ -27,7 +27,7 @@ use crate::system::occurring::{Gathered, Occurring};
 use crate::system::task::{Engines, Task};
 use crate::system::upgrade::Upgrade;
 use evidence::Evidence;
-use findings::{Conclusion, Ending, Environment, Findings, Searched, Status};
+use findings::{Conclusion, Ending, Environment, Findings, Judgement, Searched, Status};
 use honest::HonestRuns;
 use instances::Instances;
 use large_search::LargeSearchMeter;
@@ -38,6 +38,7 @@ use unreached::Unreached;
 pub(crate) mod evidence;
 pub(crate) mod findings;
 pub(crate) mod first_limit;
+mod frozen;
 pub(crate) mod honest;
 pub(crate) mod hypotheses;
 pub(crate) mod instances;
@@ -73,6 +74,48 @@ const DEADLINE_FAULTS: &str = "a deadline faults in some run, and a real node th
 /// # Panics
 /// If the scope has liars, and is not one of [`Scope::cases`].
 pub fn verify(
+    engines: &Engines<'_>,
+    scope: &Scope,
+    reference: &Reference,
+    claims: &[Claim],
+) -> Outcome<Findings> {
+    let mut findings = search_once(engines, scope, reference, claims)?;
+    for Judgement { claim, status, .. } in &mut findings.claims {
+        if *status < Status::Covered
+            && reference.is_global_invariant(*claim)
+            && let Some(reason) = dependence_on_foreign_states(engines, scope, reference, *claim)?
+        {
+            *status = Status::NotEvaluated(reason);
+        }
+    }
+    Ok(findings)
+}
+
+/// Returns the reason to refuse a global invariant that holds, unless it also holds if the states
+/// that a node does not run keep their initial values.
+fn dependence_on_foreign_states(
+    engines: &Engines<'_>,
+    scope: &Scope,
+    reference: &Reference,
+    claim: Claim,
+) -> Outcome<Option<String>> {
+    let nodes: Vec<_> = scope.deployment.config.internal().collect();
+    let foreign = match reference.foreign_states(claim, &nodes, &scope.deployment.liars) {
+        Ok(Some(foreign)) => foreign,
+        Ok(None) => return Ok(None),
+        Err(obstacle) => return Ok(Some(obstacle.to_string())),
+    };
+    let Some(frozen) = frozen::with_frozen_states(scope, reference, &foreign)? else {
+        return Ok(Some(foreign.refusal()));
+    };
+    let engines = Engines { generated: None, lemmas: None, ..*engines };
+    let reference = frozen.deployment.reference().map_err(input)?;
+    let mut findings = search_once(&engines, &frozen, &reference, &[claim])?;
+    Ok((*findings.status(claim) >= Status::Covered).then(|| foreign.refusal()))
+}
+
+/// Like [`verify`], with the computed values of the states that a node does not run.
+fn search_once(
     engines: &Engines<'_>,
     scope: &Scope,
     reference: &Reference,

@@ -87,7 +87,7 @@ use meaning::Class;
 use meaning::{Env, Meaning, Part};
 pub use ordering::{Event, EventId, EventOrdering, NotCausal, Receipt};
 use past::Past;
-pub use placement::StateInstance;
+pub use placement::{ForeignStates, StateInstance};
 pub use process::{Carrier, ReferenceProcess};
 pub use run::{Output, Run};
 pub use schema::Messages;

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use evc_base::Span;
+use evc_base::{Span, joined};
 use evc_hir::{Direction, MessageId};
 use evc_runtime::{Fault, Loc, Value};
 
@@ -30,8 +30,42 @@ pub struct StateInstance {
 pub(crate) struct Placement {
     pub presence: Presence,
     /// The numbers of the composed states that only other nodes run, but whose messages the node
-    /// handles. They are computed like auxiliary variables.
-    pub foreign_states: BTreeSet<u32>,
+    /// handles, with their places. They are computed like auxiliary variables.
+    pub foreign_states: BTreeMap<u32, Span>,
+}
+
+/// The states in the class of a global invariant that some of its nodes do not run, although these
+/// nodes handle their messages.
+pub struct ForeignStates {
+    /// The class, as the invariant spells it.
+    pub(crate) class: String,
+    /// The place of each such state in the text, with these nodes.
+    pub places: BTreeMap<Span, BTreeSet<Loc>>,
+}
+
+impl ForeignStates {
+    /// Returns the line below a verdict that rests on the computed values of these states.
+    pub fn remark(&self) -> String {
+        let Self { class, .. } = self;
+        let nodes = self.node_names();
+        format!("at {nodes}, evc has computed a state in `{class}` that `main` does not run there")
+    }
+
+    /// Says why there is no verdict if it may change when these states keep their initial values.
+    pub fn refusal(&self) -> String {
+        format!(
+            "the verdict depends on a state in `{}` that `main` does not run at {}: give that state \
+             its nodes and a default, as in `(X @ nodes) ? (\\slf. {{0}})`",
+            self.class,
+            self.node_names()
+        )
+    }
+
+    /// Names the nodes, as in `` `a` and `b` ``.
+    fn node_names(&self) -> String {
+        let nodes: BTreeSet<&Loc> = self.places.values().flatten().collect();
+        joined(&nodes.into_iter().map(|node| format!("`{node}`")).collect::<Vec<_>>())
+    }
 }
 
 /// Whether a node has a state, or a composition of states. Later variants take precedence.
@@ -99,7 +133,7 @@ impl Reference {
         let mut placement = BTreeMap::new();
         for (node, running) in &processes {
             let mut presences = Vec::new();
-            let mut foreign_states = BTreeSet::new();
+            let mut foreign_states = BTreeMap::new();
             let parts = self.parts(vec![class.clone()], *node, is_state)?;
             for state in parts.iter().filter(|part| is_state(part)) {
                 let presence = self.presence(state, running, &anywhere);
@@ -108,7 +142,7 @@ impl Reference {
                     _ => false,
                 };
                 if presence == Presence::Absent && running.iter().any(is_input) {
-                    foreign_states.insert(state.id);
+                    foreign_states.insert(state.id, state.span);
                 }
                 presences.push(presence);
             }

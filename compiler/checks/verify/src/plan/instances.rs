@@ -332,7 +332,7 @@ fn other_values_matter(samples: &Samples) -> String {
 }
 
 /// Adds a parameter with a value.
-fn add_parameter(deployment: &mut Deployment, ty: TyId, value: Value) -> ParamId {
+pub(super) fn add_parameter(deployment: &mut Deployment, ty: TyId, value: Value) -> ParamId {
     let hir = &mut deployment.analysis.hir;
     let id = ParamId(hir.params.len() as u32);
     // Names in specifications cannot contain spaces, so this name is unique.

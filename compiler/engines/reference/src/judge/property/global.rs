@@ -15,7 +15,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_base::joined;
+use evc_base::Span;
 use evc_hir::{Property, PropertyKind};
 use evc_runtime::{Header, Loc, Value};
 
@@ -27,7 +27,7 @@ use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, Violation, WORK_MAX
 use crate::meaning::{Bag, Env, Form, Meaning, Part};
 use crate::partial::Gap;
 use crate::past::{Here, Past};
-use crate::placement::{Placement, Presence};
+use crate::placement::{ForeignStates, Placement, Presence};
 use crate::run::Run;
 use crate::{Reference, stack};
 
@@ -104,7 +104,9 @@ impl Judge<'_> {
         let timelines = self.timelines(&applied.class, &nodes)?;
         self.judge_cuts(applied, timelines, tally)?;
 
-        let Some(with_foreign_states) = nodes_with_foreign_states(&nodes) else { return Ok(()) };
+        let Some(foreign) = self.reference.foreign_states_of(applied.property, &nodes) else {
+            return Ok(());
+        };
         let timelines = self.timelines_without_foreign_states(&applied.class, &nodes)?;
         let mut if_frozen = Tally::new();
         let outcome = self.judge_cuts(applied, timelines, &mut if_frozen);
@@ -113,13 +115,7 @@ impl Judge<'_> {
         }
         tally.violation = None;
         outcome?;
-        let property = applied.property;
-        let name = self.reference.spelled(&property.text.class, &property.class);
-        Err(Trouble::Unplaced(format!(
-            "the verdict depends on a state in `{name}` that `main` does not run at \
-             {with_foreign_states}: give that state its nodes and a default, as in \
-             `(X @ nodes) ? (\\slf. {{0}})`"
-        )))
+        Err(Trouble::Unplaced(foreign.refusal()))
     }
 
     /// Judges the body for the values of the nodes in each cut.
@@ -273,7 +269,9 @@ impl Judge<'_> {
         nodes: &Nodes,
     ) -> Decided<Vec<Timeline>> {
         let freeze = |past: &Past| match nodes.get(&past.loc) {
-            Some(placement) => past.with_frozen_states(placement.foreign_states.clone()),
+            Some(placed) => {
+                past.with_frozen_states(placed.foreign_states.keys().copied().collect())
+            }
             None => past.clone(),
         };
         let frozen = self.pasts.iter().map(freeze).collect();
@@ -395,13 +393,6 @@ impl Judge<'_> {
     }
 }
 
-/// Names the nodes that have foreign states, as in `` `a` and `b` ``, if there are any.
-fn nodes_with_foreign_states(nodes: &Nodes) -> Option<String> {
-    let selected = nodes.iter().filter(|(_, placement)| !placement.foreign_states.is_empty());
-    let names: Vec<String> = selected.map(|(node, _)| format!("`{node}`")).collect();
-    (!names.is_empty()).then(|| joined(&names))
-}
-
 /// The groups of changes in a cut that the body is about: all together, or each pair. If only one
 /// timeline has `changed`, only its pairs are new.
 fn groups(property: &Property, cut: &Cut, changed: Option<usize>) -> Vec<Vec<Position>> {
@@ -455,35 +446,40 @@ impl Reference {
         judge.nodes_of(property, &class)?.into_keys().map(first).collect()
     }
 
-    /// Says at which nodes a global invariant reads a state that the node does not run, if there
-    /// are such nodes. `nodes` are the honest nodes of the system.
+    /// Returns the states that a global invariant reads at nodes that do not run them, if there are
+    /// any. `nodes` are the honest nodes of the system.
     ///
     /// # Errors
     /// If the invariant cannot be evaluated on these nodes.
     ///
     /// # Panics
     /// If the claim is no global invariant, or has variables.
-    pub fn remark_on_foreign_states(
+    pub fn foreign_states(
         &self,
         claim: Claim,
         nodes: &[Loc],
         liars: &[Loc],
-    ) -> Result<Option<String>, Obstacle> {
+    ) -> Result<Option<ForeignStates>, Obstacle> {
         assert!(self.is_global_invariant(claim), "other claims have no nodes");
         let Claim::Property(id) = claim else { unreachable!("it is a property") };
         let property = &self.program.hir[id];
-        let name = self.spelled(&property.text.class, &property.class);
         stack::ample(|| {
             stack::allow(WORK_MAX);
             let run = Run::without_events(liars).among(nodes.iter().copied());
             let mut judge = Judge::new(self, &run);
             let class = judge.class(&property.class, &Env::default())?;
-            let nodes = nodes_with_foreign_states(&judge.nodes_of(property, &class)?);
-            Ok(nodes.map(|nodes| {
-                format!(
-                    "at {nodes}, evc has computed a state in `{name}` that `main` does not run there"
-                )
-            }))
+            Ok(self.foreign_states_of(property, &judge.nodes_of(property, &class)?))
         })
+    }
+
+    fn foreign_states_of(&self, property: &Property, nodes: &Nodes) -> Option<ForeignStates> {
+        let mut places: BTreeMap<Span, BTreeSet<Loc>> = BTreeMap::new();
+        for (node, placement) in nodes {
+            for place in placement.foreign_states.values() {
+                places.entry(*place).or_default().insert(*node);
+            }
+        }
+        let class = self.spelled(&property.text.class, &property.class).to_string();
+        (!places.is_empty()).then_some(ForeignStates { class, places })
     }
 }
