@@ -17,6 +17,9 @@ mod tests;
 /// another sender is a worse substitute than one with other numbers.
 const LOCATION_DISTANCE: u64 = 10_000;
 
+/// The distance of two constructors. They often stand for kinds of messages under one header.
+const CONSTRUCTOR_DISTANCE: u64 = LOCATION_DISTANCE;
+
 /// The distance of two other values that differ. Two numbers have it plus their difference, up to
 /// twice as much, because a removed step changes an index or a stamp only a little.
 const PART_DISTANCE: u64 = 10;
@@ -79,9 +82,23 @@ fn distance(one: &Value, other: &Value) -> u64 {
         (Value::Int(this), Value::Int(that)) => {
             PART_DISTANCE + this.abs_diff(*that).min(PART_DISTANCE)
         }
-        _ if let Some((these, those)) = one.components().zip(other.components()) => {
-            these.iter().zip(those).map(|(this, that)| distance(this, that)).sum()
+        (Value::Data(this, _), Value::Data(that, _)) if this != that => CONSTRUCTOR_DISTANCE,
+        (Value::Inl(_), Value::Inr(_)) | (Value::Inr(_), Value::Inl(_)) => CONSTRUCTOR_DISTANCE,
+        _ => {
+            let these = parts(one);
+            let those = parts(other);
+            let shared: u64 =
+                these.iter().zip(&those).map(|(this, that)| distance(this, that)).sum();
+            let surplus = these.len().abs_diff(those.len()) as u64;
+            // Two different values without parts, such as strings, have some distance too.
+            (shared + surplus * PART_DISTANCE).max(PART_DISTANCE)
         }
-        _ => PART_DISTANCE,
     }
+}
+
+/// Returns the values that are directly inside a value.
+fn parts(value: &Value) -> Vec<Value> {
+    let mut all = Vec::new();
+    value.each_inside(&mut |part| all.push(part.clone()));
+    all
 }
