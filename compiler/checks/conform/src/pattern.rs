@@ -340,8 +340,31 @@ impl Display for Pattern {
             Self::Tagged(Tag::Data(name), part) => write!(f, "{} ({part})", name.as_str()),
             Self::Tagged(Tag::Signed(signer), part) => write!(f, "signed {signer} ({part})"),
             Self::Collection(Collection::List, parts) => write!(f, "[{}]", texts(parts).join("; ")),
-            Self::Collection(_, parts) => write!(f, "{{{}}}", texts(parts).join("; ")),
+            Self::Collection(Collection::Map, entries) => write_entries(entries, f),
+            Self::Collection(Collection::Bag, parts) => {
+                write!(f, "{{{}}}", texts(parts).join("; "))
+            }
             Self::Opaque(text) => write!(f, "{text}"),
         }
     }
+}
+
+/// Writes the entries of a map as in `{1 -> _}`, and those of a set as in `{| 1; _ |}`.
+fn write_entries(entries: &[Pattern], f: &mut Formatter<'_>) -> fmt::Result {
+    let key_and_value = |entry: &Pattern| match entry {
+        Pattern::Product(None, parts) if let [key, value] = &parts[..] => {
+            (key.to_string(), value.clone())
+        }
+        Pattern::Is(pair) if let Some([key, value]) = pair.components() => {
+            (Written::untyped(key).to_string(), Pattern::Is(value.clone()))
+        }
+        other => (other.to_string(), Pattern::Any),
+    };
+    let pairs: Vec<(String, Pattern)> = entries.iter().map(key_and_value).collect();
+    if pairs.iter().all(|(_, value)| *value == Pattern::Is(Value::Unit)) {
+        let keys: Vec<&str> = pairs.iter().map(|(key, _)| key.as_str()).collect();
+        return write!(f, "{{| {} |}}", keys.join("; "));
+    }
+    let texts: Vec<String> = pairs.iter().map(|(key, value)| format!("{key} -> {value}")).collect();
+    write!(f, "{{{}}}", texts.join("; "))
 }

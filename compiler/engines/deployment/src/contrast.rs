@@ -124,6 +124,10 @@ fn excerpt(
             excerpt.open(path);
         }
     }
+    // A text that only lacks something would otherwise be one gap.
+    if let Some(closest) = all.first().filter(|differences| differences.parts.is_empty()) {
+        excerpt.show_most(&closest.borders);
+    }
     let excerpt = Excerpt::new(whole, shared_max);
     excerpt.fill_gaps();
     excerpt.text()

@@ -11,6 +11,8 @@ pub(super) struct Differences<'p> {
     pub(super) parts: Vec<Path<'p>>,
     /// The sequences that only lack something that the other text has there.
     pub(super) shorter: Vec<Path<'p>>,
+    /// The parts of these sequences that stand on either side of what is lacking.
+    pub(super) borders: Vec<Path<'p>>,
 }
 
 impl<'p> Differences<'p> {
@@ -58,8 +60,14 @@ impl<'p> Differences<'p> {
             }
         }
         if self.parts.len() + self.shorter.len() == known {
-            let is_shorter = this.parts.len() < other.parts.len();
-            if is_shorter { self.shorter.push(path) } else { self.parts.push(path) }
+            if this.parts.len() >= other.parts.len() {
+                return self.parts.push(path);
+            }
+            let pairs = this.parts.iter().zip(&other.parts);
+            let equal = pairs.take_while(|(this, that)| this.text() == that.text()).count();
+            let borders = this.parts.iter().take(equal + 1).skip(equal.saturating_sub(1));
+            self.borders.extend(borders.map(|part| [path.as_slice(), &[part]].concat()));
+            self.shorter.push(path);
         }
     }
 
