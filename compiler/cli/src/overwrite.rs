@@ -13,7 +13,8 @@ use crate::failure::{Outcome, environment};
 pub struct Inputs(Vec<PathBuf>);
 
 impl Inputs {
-    /// A specification, the files that it includes, and the manifest of its package if it is in Rust.
+    /// A specification, the files that it includes, and the manifest of its package if it is in
+    /// Rust.
     pub fn of(analysis: &Analysis) -> Self {
         Self::default().and(analysis.files()).and(rust::manifest(analysis))
     }

@@ -100,6 +100,12 @@ impl Results {
             Self::Search(tally) if tally.worst.is_none() && !tally.is_complete => {
                 left_out.add(runs("no part has covered all states"));
             }
+            Self::Search(tally) if tally.has_omissions => {
+                let description = "what the output of the complete part lists as `left out`";
+                let reason = "no part has checked it";
+                let omission = Omission::described(OmissionKind::Claim, description, reason);
+                left_out.add(omission.accepted());
+            }
             Self::Mixed(tally) if tally.worst.is_none() && !tally.suffices() => {
                 left_out.add(runs("a part is incomplete, as its output explains"));
             }

@@ -1,9 +1,9 @@
 //! Lists what simulated runs have left out.
 
-use evc_base::counted;
+use evc_base::{counted, joined};
 use evc_deployment::Deployment;
 use evc_reference::Verdict;
-use evc_sim::{Claims, Run, Settings, Survey, Verdicts};
+use evc_sim::{Claims, REQUESTS_MAX, Run, Settings, Survey, Verdicts};
 
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 
@@ -50,6 +50,12 @@ pub(crate) fn later_steps(runs: u64, steps: u64) -> Omission {
     Omission::described(OmissionKind::Run, description, reason).accepted()
 }
 
+/// Leaves out the runs with many requests of a client whose configuration gives no number.
+pub(crate) fn further_requests() -> Omission {
+    let description = format!("the runs with more than {REQUESTS_MAX} requests of a client");
+    Omission::described(OmissionKind::Run, description, "`[[clients]]` has no `times`").accepted()
+}
+
 /// Lists what one run has left out.
 pub(super) fn of_run(run: &Run, verdicts: Option<&Verdicts>, skips_claims: bool) -> LeftOut {
     let mut left_out = verdicts.map(unevaluated_claims).unwrap_or_default();
@@ -76,7 +82,8 @@ pub(super) fn of_survey(survey: &Survey) -> LeftOut {
     left_out
 }
 
-/// Lists what many runs have left out because of their options, or the defaults of these.
+/// Lists what many runs have left out on purpose: because of their options, the defaults of
+/// these, or the values that occur.
 pub(crate) fn of_survey_settings(survey: &Survey) -> LeftOut {
     let mut left_out = LeftOut::default();
     if survey.skips_claims {
@@ -84,6 +91,15 @@ pub(crate) fn of_survey_settings(survey: &Survey) -> LeftOut {
     }
     if survey.at_default_limit > 0 {
         left_out.add(later_steps(survey.at_default_limit, Settings::STEPS));
+    }
+    if survey.limits_requests {
+        left_out.add(further_requests());
+    }
+    let sampled: Vec<String> = survey.sampled().iter().map(|name| format!("`{name}`")).collect();
+    if !sampled.is_empty() {
+        let description = format!("some values of the variables in {}", joined(&sampled));
+        let reason = "a run tries only the values that occur in it";
+        left_out.add(Omission::described(OmissionKind::Claim, description, reason).accepted());
     }
     left_out
 }

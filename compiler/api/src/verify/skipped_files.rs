@@ -12,6 +12,15 @@ use crate::left_out::{LeftOut, Omission, OmissionKind};
 /// A file whose name does not say what it is gets judged by this many of its first bytes.
 const HEAD_BYTES_MAX: u64 = 1 << 16;
 
+/// The number of levels of subfolders in which evc looks for configurations that it has to name.
+const FOLDER_DEPTH_MAX: usize = 4;
+
+/// The folders that package managers and builds fill with very many files.
+const GENERATED_FOLDERS: [&str; 2] = ["target", "node_modules"];
+
+/// What editors and `patch` append to the name of a file for its backup.
+const BACKUP_ENDINGS: [&str; 3] = ["~", ".bak", ".orig"];
+
 /// Lists the files that are skipped if `pairs` are verified, which [`discovery::to_verify`] has
 /// found for `path` without a named configuration. All these omissions are accepted.
 ///
@@ -74,12 +83,25 @@ fn of_specification(files: &dyn Files, path: &Path) -> Option<Omission> {
 
 /// Names a subfolder, if it has a configuration that a verification of the subfolder would use.
 fn of_subfolder(files: &dyn Files, path: &Path) -> Option<Omission> {
-    // A folder that the user may not read is not a part of the user's suite.
-    let configurations = discovery::with_role(files, path, Role::may_be_verified).ok()?;
-    if configurations.is_empty() {
-        return None;
+    let reason = "evc does not look into subfolders";
+    has_configuration(files, path, FOLDER_DEPTH_MAX)
+        .then(|| Omission::named(OmissionKind::Folder, [name(path)], reason))
+}
+
+/// Whether a folder has a configuration for a verification, within `depth` levels. A folder that
+/// the user may not read is not a part of the user's suite.
+fn has_configuration(files: &dyn Files, folder: &Path, depth: usize) -> bool {
+    let configurations = discovery::with_role(files, folder, Role::may_be_verified);
+    if configurations.is_ok_and(|found| !found.is_empty()) {
+        return true;
     }
-    Some(Omission::named(OmissionKind::Folder, [name(path)], "evc does not look into subfolders"))
+    let own_name = name(folder);
+    if depth == 1 || own_name.starts_with('.') || GENERATED_FOLDERS.contains(&&*own_name) {
+        return false;
+    }
+    let leads_to_one =
+        |entry: &PathBuf| files.is_folder(entry) && has_configuration(files, entry, depth - 1);
+    discovery::entries(files, folder).is_ok_and(|entries| entries.iter().any(leads_to_one))
 }
 
 /// Names a file that would be verified if its name had the right ending.
@@ -109,7 +131,10 @@ fn is_whole_specification(text: &str) -> bool {
 /// Whether a file is an editor's copy of another one, as `ring.toml~` is beside `ring.toml`.
 fn is_backup(path: &Path, entries: &[PathBuf]) -> bool {
     let is_source = |entry: &&PathBuf| has_ending(entry, "toml") || has_ending(entry, "evml");
-    entries.iter().filter(is_source).any(|original| name(path).starts_with(&name(original)))
+    let is_original = |entry: &PathBuf| {
+        name(path).strip_prefix(&name(entry)).is_some_and(|rest| BACKUP_ENDINGS.contains(&rest))
+    };
+    entries.iter().filter(is_source).any(is_original)
 }
 
 fn name(path: &Path) -> String {

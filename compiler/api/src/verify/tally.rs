@@ -15,6 +15,9 @@ pub struct Tally {
     states: u64,
     /// Whether one of them has covered all states, and found no violation.
     pub is_complete: bool,
+    /// Whether such a complete search has left out something, such as a claim.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_omissions: bool,
     /// The shortest run with a violation or a fault.
     pub worst: Option<Counterexample>,
 }
@@ -29,13 +32,16 @@ impl Tally {
             trace: trace.to_json_lines(),
         });
         let states = report.cases().iter().map(|case| case.findings.coverage.states).sum();
-        Self { states, is_complete: report.answer() == Answer::Yes, worst }
+        let is_complete = report.answer() == Answer::Yes;
+        let has_omissions = is_complete && !report.left_out().is_empty();
+        Self { states, is_complete, has_omissions, worst }
     }
 
     /// Adds the results of other searches.
     pub fn join(&mut self, other: Self) {
         self.states += other.states;
         self.is_complete |= other.is_complete;
+        self.has_omissions |= other.has_omissions;
         self.worst = Counterexample::shorter(self.worst.take(), other.worst);
     }
 

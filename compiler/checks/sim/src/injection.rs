@@ -19,7 +19,7 @@ const SPANS_MS: [u64; 5] = [10, 50, 250, 1_000, 5_000];
 const GAPS: [u64; 5] = [3, 8, 20, 60, 200];
 
 /// The maximum number of requests of a client without a limit.
-const REQUESTS_MAX: u64 = 10;
+pub const REQUESTS_MAX: u32 = 10;
 
 /// The random choices of the environment in one run.
 pub struct Injector {
@@ -54,7 +54,7 @@ impl Injector {
 
     /// The requests that a client sends, each with its time.
     pub fn requests<R: Clone>(&mut self, client: &Client<R>) -> Vec<(u64, R)> {
-        let most = client.times.map_or(REQUESTS_MAX, u64::from);
+        let most = u64::from(client.times.unwrap_or(REQUESTS_MAX));
         // Runs with more requests show more.
         let count = self.rng.within(0, most).max(self.rng.within(0, most));
         let at = client.at.clone().unwrap_or(0..=self.span_ms);

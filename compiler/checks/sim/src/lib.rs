@@ -32,6 +32,7 @@ pub use adversary::Scheme;
 pub use chosen_lies::{Liars, Lie, LieError};
 pub use environment::{check_schedule, environment};
 pub use error::SimError;
+pub use injection::REQUESTS_MAX;
 pub use liars::{liars, named_liars};
 pub use recording::{Needs, PRINTED_EVENTS_MAX};
 pub use replay::{Opener, Recorded};

@@ -39,6 +39,9 @@ struct Count {
     violated: u64,
     vacuous: u64,
     not_evaluated: u64,
+    /// Whether it has held in some run only for the values that occur in that run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_sampled: bool,
 }
 
 /// A claim that some runs have not evaluated.
@@ -64,6 +67,9 @@ pub struct Survey {
     /// Whether the specification has claims that the user has chosen not to judge.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub skips_claims: bool,
+    /// Whether the default limit has bounded the requests of a client.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub limits_requests: bool,
     names: Vec<String>,
     /// For each claim, the words that name its assumptions. Parts of older versions lack them.
     #[serde(default)]
@@ -81,6 +87,11 @@ fn is_zero(count: &u64) -> bool {
     *count == 0
 }
 
+/// Returns the name in the title of a claim: `invariant safe` gives `safe`.
+fn name_in(title: &str) -> &str {
+    title.split_once(' ').map_or(title, |(_, name)| name)
+}
+
 impl Survey {
     fn add(&mut self, seed: u64, run: &Run, verdicts: &[Verdict]) {
         let summary = run.trace.summary();
@@ -91,6 +102,7 @@ impl Survey {
         self.faulty += u64::from(summary.faults > 0);
         self.counts.resize(verdicts.len(), Count::default());
         for (count, verdict) in self.counts.iter_mut().zip(verdicts) {
+            count.is_sampled |= matches!(verdict, Verdict::Held(samples) if !samples.is_empty());
             let count = match verdict {
                 Verdict::Held(_) => &mut count.held,
                 Verdict::Violated(_) => &mut count.violated,
@@ -130,6 +142,7 @@ impl Survey {
             cut,
             at_default_limit,
             skips_claims,
+            limits_requests,
             names,
             assumptions,
             counts,
@@ -141,6 +154,7 @@ impl Survey {
         }
         self.at_default_limit += at_default_limit;
         self.skips_claims |= skips_claims;
+        self.limits_requests |= limits_requests;
         self.runs += runs;
         self.events += events;
         self.faulty += faulty;
@@ -156,6 +170,7 @@ impl Survey {
             count.violated += other.violated;
             count.vacuous += other.vacuous;
             count.not_evaluated += other.not_evaluated;
+            count.is_sampled |= other.is_sampled;
         }
         self.worst = Counterexample::shorter(self.worst.take(), worst);
     }
@@ -180,13 +195,19 @@ impl Survey {
         let mut found = Vec::new();
         for (index, (title, count)) in self.names.iter().zip(&self.counts).enumerate() {
             if count.not_evaluated > 0 {
-                // The title has the keyword of the claim before its name.
-                let name = title.split_once(' ').map_or(title.as_str(), |(_, name)| name);
+                let name = name_in(title);
                 let refusal = self.refusals.get(&index).map(String::as_str);
                 found.push(Unevaluated { name, refusal });
             }
         }
         found
+    }
+
+    /// Lists the claims that no run violates, but that have held only for the values that occur.
+    pub fn sampled(&self) -> Vec<&str> {
+        let all = self.names.iter().zip(&self.counts);
+        let sampled = all.filter(|(_, count)| count.is_sampled && count.violated == 0);
+        sampled.map(|(title, _)| name_in(title)).collect()
     }
 
     /// Notes on the claims that were vacuous in every run, one per line.
@@ -242,7 +263,9 @@ pub fn survey(
     offsets: Range<u64>,
 ) -> Outcome<Survey> {
     const UNPOISONED: &str = "a panic of a thread ends the survey";
-    let survey = Mutex::new(Survey::default());
+    let clients = &simulation.deployment.configuration.clients;
+    let limits_requests = clients.iter().any(|client| client.times.is_none());
+    let survey = Mutex::new(Survey { limits_requests, ..Survey::default() });
     let work = |seeds: &Seeds<'_>| -> Outcome {
         // Each thread has its own evaluator and program, whose caches would make the others wait.
         let claims = claims()?;

@@ -141,6 +141,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     properties,
     quorums,
+    quiet_omissions,
     refined_choice,
     refined_outputs,
     replay,

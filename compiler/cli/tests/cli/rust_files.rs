@@ -323,7 +323,8 @@ fn the_proof_is_beside_the_rust_file() {
     }
 }
 
-/// Cargo does not put the command on the PATH, so it does not run the test of the example by default.
+/// Cargo does not put the command on the PATH, so it does not run the test of the example by
+/// default.
 #[test]
 #[ignore = "slow"]
 fn the_test_of_the_manual_verifies_the_lock_and_fails_for_a_false_claim() {

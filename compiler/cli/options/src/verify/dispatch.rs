@@ -66,12 +66,15 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         let unsearched: Vec<String> = unsearched.map(|path| path.display().to_string()).collect();
         command.writes_runs = results.worst() != Answer::No;
         let mut scenarios = Vec::new();
-        if selection.has_expectations {
-            if runs_scenarios {
-                scenarios = selection.scenarios(deployment, settings);
-            }
-            command.above_verdict = skipped_scenarios(deployment, &scenarios, runs_scenarios);
-        }
+        let reason_to_skip = if !selection.has_expectations {
+            "scenarios do not run with `--part`, `--reach` or `--agree`"
+        } else if runs_scenarios {
+            scenarios = selection.scenarios(deployment, settings);
+            Selection::OTHERS_SELECTED
+        } else {
+            "scenarios run only for a folder, without `--config`"
+        };
+        command.above_verdict = skipped_scenarios(deployment, &scenarios, reason_to_skip);
         for (number, selection) in [selection].into_iter().chain(&scenarios).enumerate() {
             let mut name = name.clone();
             if let Some(scenario) = selection.scenario() {
@@ -118,12 +121,7 @@ fn skipped_files(
 }
 
 /// Lists the scenarios of a configuration that are not among those that will run.
-fn skipped_scenarios(deployment: &Deployment, running: &[Selection], is_folder: bool) -> LeftOut {
-    let reason = if is_folder {
-        Selection::OTHERS_SELECTED
-    } else {
-        "scenarios run only for a folder, without `--config`"
-    };
+fn skipped_scenarios(deployment: &Deployment, running: &[Selection], reason: &str) -> LeftOut {
     let all = deployment.configuration.suite.scenarios.iter().map(|scenario| &*scenario.name);
     let skipped = all.filter(|name| running.iter().all(|it| it.scenario() != Some(name)));
     let mut left_out = LeftOut::default();

@@ -493,7 +493,8 @@ fn is_few(count: &Expr) -> bool {
     matches!(count.kind, ExprKind::Int(count) if count <= FEW_ELEMENTS)
 }
 
-/// Whether a number is the length of a list less a small literal, as in `drop (length log - 2) log`.
+/// Whether a number is the length of a list less a small literal, as in `drop (length log - 2)
+/// log`.
 fn is_all_but_few(count: &Expr, list: &Expr) -> bool {
     let ExprKind::Binary(Binary::Subtract, length, kept) = &count.kind else { return false };
     let ExprKind::Primitive(Primitive::Length, measured) = &length.kind else { return false };
