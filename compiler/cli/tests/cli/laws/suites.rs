@@ -8,6 +8,7 @@ mod suite;
 use evc_runtime::rng::Rng;
 
 use super::campaign;
+use crate::command::{folder, root, run_in};
 use command::Command;
 use damage::{DAMAGES, Damage};
 use suite::{Suite, any};
@@ -55,13 +56,13 @@ fn damaged_suites_for_long() {
 
 #[test]
 fn a_configuration_two_folders_down_is_named() {
-    let home = &crate::command::folder("nested configuration");
-    let case = crate::command::root().join("tests/verdicts/quiet-omissions");
+    let home = &folder("nested configuration");
+    let case = root().join("tests/verdicts/quiet-omissions");
     std::fs::create_dir_all(home.join("more/deeper")).unwrap();
     for name in ["count.evml", "count.toml"] {
         std::fs::copy(case.join(name), home.join(name)).unwrap();
     }
     std::fs::copy(case.join("count.toml.big"), home.join("more/deeper/count.toml")).unwrap();
-    let ended = crate::command::run_in(home, &["verify", ".", "--only", "small"]);
+    let ended = run_in(home, &["verify", ".", "--only", "small"]);
     assert!(ended.out.contains("left out: the folder `more`"), "{}{}", ended.out, ended.err);
 }

@@ -23,7 +23,7 @@ fn shared_parts_are_left_out() {
         (
             20,
             ["{1 -> true; 2 -> true}", "{1 -> true; 2 -> true; 3 -> false}"],
-            ["{…}", "{…; 3 -> false}"],
+            ["{…; 2 -> true}", "{…; 3 -> false}"],
         ),
         (
             20,
@@ -89,7 +89,7 @@ fn differences_may_be_wider_than_shared_parts() {
     let views = [view(&format!("{first}; {{node := b; since := 1}}")), view(first)];
     assert_eq!(
         contrasted(&views, Widths { shared: 32, differing: 200, distinct: 200 }),
-        ["{…; chain := […; {node := b; since := 1}]}", "{…; chain := […]}"]
+        ["{…; chain := […; {node := b; since := 1}]}", "{…; chain := [{node := a; since := 1}]}"]
     );
 }
 

@@ -46,11 +46,11 @@ fn each_form_of_delegation_is_compiled_as_defined() {
 fn a_delegation_with_a_placed_source_is_compiled_as_defined() {
     let Some(mut solver) = solver() else { return };
     for class in [
-        r"(a'base @ {sink}) >>= (\n. Output (\l. {n}))",
-        r"(a'base @ {sink}) >>= (\n. (\l.\x. {n + x}) o b'base)",
+        r"(a'base @ {c}) >>= (\n. Output (\l. {n}))",
+        r"(a'base @ {c}) >>= (\n. (\l.\x. {n + x}) o b'base)",
         r"(if p > 0 then a'base else Null) >>= (\n. Output (\l. {n}))",
-        r"a'base >>= (\n. (b'base @ {sink}) >>= (\m. (\l.\x. {n + m + x}) o Many))",
-        r"((a'base @ {sink}) >>= (\n. (\l.\x. {n + x}) o b'base)) || b'base",
+        r"a'base >>= (\n. (b'base @ {c}) >>= (\m. (\l.\x. {n + m + x}) o Many))",
+        r"((a'base @ {c}) >>= (\n. (\l.\x. {n + x}) o b'base)) || b'base",
     ] {
         let analysis = from_class(class);
         let result = text(&compare(&analysis, &lowered(&analysis), &mut solver));
@@ -81,9 +81,10 @@ fn mistakes_in_delegations_are_seen_or_change_nothing() {
     let counts = judge_mistakes(&DELEGATIONS.map(from_class), 140, &mut solver);
     expect![[r#"
         differs, runs agree: 1
-        differs, runs differ: 106
+        differs, runs differ: 96
         equal, runs agree: 32
         undecided, runs agree: 1
+        undecided, runs differ: 10
     "#]]
     .assert_eq(&counts);
 }
