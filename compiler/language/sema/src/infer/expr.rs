@@ -286,6 +286,13 @@ impl Infer {
                 let message = &self.hir[id];
                 let found = match message.direction {
                     Direction::Action => problems::action_is_never_sent(span, name, message),
+                    _ if message.include != self.unit.include
+                        && let Some(found) = problems::included_input_is_never_sent(
+                            &self.hir, span, name, message,
+                        ) =>
+                    {
+                        found
+                    }
                     _ => problems::input_is_never_sent(span, name, &message.name, message.span),
                 };
                 self.report(found);

@@ -7,7 +7,7 @@ use evc_base::{Diagnostic, Span};
 
 use super::mentions::Mentions;
 use super::own_defs;
-use crate::hir::{Component, DefId, Direction, Expr, ExprKind, Hir, MessageId};
+use crate::hir::{Component, DefId, Direction, Expr, ExprKind, Hir, Message, MessageId};
 use crate::problems;
 use crate::ty::{Con, View};
 
@@ -45,11 +45,21 @@ pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
                 Direction::Input => (!received).then(|| problems::never_received(message)),
                 Direction::Output => (!sent).then(|| problems::never_sent(message)),
                 Direction::Internal if !sent => Some(problems::never_sent(message)),
-                Direction::Internal => (!received).then(|| problems::never_received(message)),
+                Direction::Internal => (!received).then(|| internal_never_received(hir, message)),
             }
         })
         .chain(ignored)
         .collect()
+}
+
+/// The warning for an internal message that no class handles. It may be meant as an included input.
+fn internal_never_received(hir: &Hir, message: &Message) -> Diagnostic {
+    let is_namesake =
+        |other: &&Message| other.direction == Direction::Input && other.name == message.name;
+    let mut inputs = hir.messages.iter().filter(is_namesake);
+    inputs
+        .find_map(|input| problems::namesake_is_never_received(hir, message, input))
+        .unwrap_or_else(|| problems::never_received(message))
 }
 
 /// The messages whose receipt a claim observes.
