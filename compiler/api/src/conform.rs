@@ -8,6 +8,7 @@
 mod claims;
 pub mod drive;
 mod examination;
+mod late;
 mod log;
 mod proposal;
 mod report;

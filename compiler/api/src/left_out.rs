@@ -61,6 +61,10 @@ pub enum OmissionKind {
     Line,
     /// Calls of a history.
     Call,
+    /// A kind of message.
+    Message,
+    /// A state variable of a process.
+    State,
 }
 
 impl OmissionKind {
@@ -79,6 +83,8 @@ impl OmissionKind {
             Self::Part => "part",
             Self::Line => "line",
             Self::Call => "call",
+            Self::Message => "message",
+            Self::State => "state",
         }
     }
 }

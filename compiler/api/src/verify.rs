@@ -8,7 +8,7 @@
 //! the other, and `case` has the findings. `omissions` lists what the searches have left out, and
 //! derives the answer; `skipped_files` does so for the files of a folder. `text`, `explanation` and
 //! `covered` word a case, and `json` has the same facts for programs. `comparison` checks the
-//! verdicts that a configuration expects.
+//! verdicts that a configuration expects. `steps` lists the steps of some nodes for `evc drive`.
 
 mod agreement;
 mod case;
@@ -27,6 +27,7 @@ mod search;
 mod selection;
 mod settings;
 mod skipped_files;
+mod steps;
 mod tally;
 #[cfg(test)]
 mod tests;
@@ -49,5 +50,6 @@ pub use search::{find, verify, verify_each, verify_selected};
 pub use selection::Selection;
 pub use settings::{Engine, Question, Settings, Task};
 pub use skipped_files::skipped_files;
+pub(crate) use steps::{NodeSteps, searched_steps};
 pub use tally::Tally;
 pub use upgrade::Upgrade;

@@ -1,28 +1,37 @@
-//! A program in the place of one node, in simulated runs.
+//! A program in the place of a node.
+//!
+//! [`test_program`] simulates random runs around the program. [`searched`] gives it each step that
+//! the node takes in a search.
+
+mod difference;
+mod histories;
+mod questions;
+mod searched;
 
 use std::fmt;
 
 use evc_base::counted;
-use evc_chart::sequence::Chart;
 use evc_config::Failures;
-use evc_conform::Origin;
-use evc_conform::drive::{Driver, Environment, Exchange, Outcome, ProtocolError};
+use evc_conform::drive::{Coverage, Driver, Environment, Outcome};
 use evc_runtime::rng::Probability;
-use evc_runtime::{Value, stack};
+use evc_runtime::stack;
+use evc_sim::REQUESTS_MAX;
 use serde::Serialize;
 
-use super::subject::{self, Replay, Subject};
+pub use difference::Difference;
+use difference::{Schedule, broken, verdict};
+use questions::{Questions, parameters};
+pub use searched::{Searched, searched};
+
+use super::subject::Subject;
 use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::json;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
-use crate::sim::omissions::later_steps;
+use crate::sim::omissions::{further_requests, later_steps};
 use crate::style::Style;
-
-/// The greatest number of requests in a run from a client without a limit.
-const REQUESTS_MAX: u32 = 10;
 
 /// The default for the greatest number of steps of a run.
 pub const STEPS: usize = 200;
@@ -65,21 +74,8 @@ pub struct Tested {
     pub report: Report,
     /// What was not tested. It decides the answer unless the program is known to differ.
     pub left_out: LeftOut,
-}
-
-/// A run from which no step can be left out, and whose last answer has no explanation.
-pub struct Difference {
-    /// The run up to that answer.
-    pub run: Replay,
-    /// The chart of the run without marks.
-    chart: Chart,
-    name: String,
-    seed: u64,
-    transcript: Vec<Exchange>,
-    /// The words that name the answer.
-    place: String,
-    answer: Answer,
-    reason: String,
+    /// The numbers of the questions, if the program has followed the specification.
+    questions: Option<Questions>,
 }
 
 /// Like [`test_program`], without the list of what was left out.
@@ -111,27 +107,30 @@ pub fn test_program(
         let model = &subject.model;
         let node = model.node(&settings.node).map_err(Error::input)?;
         let surroundings = surroundings(settings, subject)?;
-        let names = deployment.analysis.hir.params.iter().map(|param| param.name.to_string());
-        let mut parameters: Vec<_> = names.zip(deployment.values.iter().cloned()).collect();
-        parameters.retain(|(_, value)| !matches!(value, Value::Function(_)));
-        let tick_ms = settings.tick_ms;
-        let mut driver = Driver { model, node, parameters: &parameters, tick_ms, ask: &mut ask };
-        let mut answers = 0;
+        let mut driver = Driver {
+            model,
+            node,
+            parameters: &parameters(deployment),
+            tick_ms: settings.tick_ms,
+            ask: &mut ask,
+            coverage: Coverage::default(),
+        };
         let mut cut_runs = 0;
         for seed in (0..settings.runs).map(|run| settings.seed.wrapping_add(run)) {
-            match driver.run(&surroundings, seed, settings.steps).map_err(|it| broken(it, seed))? {
-                // The first answer is that to `start`.
-                Outcome::Followed { answers: count, is_cut } => {
-                    answers += count as u64 - 1;
-                    cut_runs += u64::from(is_cut);
-                }
+            let schedule = Schedule::Random { seed };
+            let broken = |error| broken(error, schedule);
+            match driver.run(&surroundings, seed, settings.steps).map_err(broken)? {
+                Outcome::Followed { is_cut } => cut_runs += u64::from(is_cut),
                 Outcome::Differed(found) => {
-                    let found = driver.shrink(found).map_err(|it| broken(it, seed))?;
-                    return Ok(Tested::differing(Difference::new(&found, seed, subject, settings)));
+                    let found = driver.shrink(found).map_err(broken)?;
+                    let keeps_states = settings.keeps_states;
+                    let difference = Difference::new(&found, schedule, subject, keeps_states);
+                    return Ok(Tested::differing(difference));
                 }
             }
         }
-        if answers == 0 {
+        let coverage = driver.coverage;
+        if coverage.questions() == 0 {
             let help =
                 "add `[[messages]]` or `[[clients]]` to the configuration, or choose another node";
             return Err(Error::input(format!("`{node}` has had no event in any run")).help(help));
@@ -140,9 +139,13 @@ pub fn test_program(
             "{}: the program follows it as {node} in {}, with {}\n",
             deployment.name(),
             counted(settings.runs, "run"),
-            counted(answers, "answer")
+            counted(coverage.questions(), "answer")
         ));
-        Ok(Tested { report, left_out: beyond_default_limits(deployment, settings, cut_runs) })
+        let mut left_out = beyond_default_limits(deployment, settings, cut_runs);
+        let absent = coverage.absent_messages(model);
+        let reason = "no run has such a message";
+        left_out.add(Omission::named(OmissionKind::Message, absent, reason).accepted());
+        Ok(Tested { report, left_out, questions: Some(Questions::of(&coverage)) })
     })
 }
 
@@ -153,9 +156,7 @@ fn beyond_default_limits(deployment: &Deployment, settings: &Settings, cut_runs:
         left_out.add(later_steps(cut_runs, STEPS as u64));
     }
     if deployment.configuration.clients.iter().any(|client| client.times.is_none()) {
-        let description = format!("the runs with more than {REQUESTS_MAX} requests of a client");
-        let reason = "`[[clients]]` has no `times`";
-        left_out.add(Omission::described(OmissionKind::Run, description, reason).accepted());
+        left_out.add(further_requests());
     }
     left_out
 }
@@ -180,82 +181,10 @@ fn surroundings(settings: &Settings, subject: &Subject) -> Result<Environment> {
     })
 }
 
-fn broken(broken: ProtocolError, seed: u64) -> Error {
-    match broken {
-        ProtocolError::Silent { question, reason } => Error::environment(format!(
-            "with the seed {seed}, the program does not answer {question}: {reason}"
-        )),
-        ProtocolError::Malformed(Exchange { question, answer }, reason) => {
-            let message = format!(
-                "with the seed {seed}, an answer is invalid: {reason}\n  question  {question}\n  \
-                 answer    {answer}"
-            );
-            Error::input(message).help(
-                r#"an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error"#,
-            )
-        }
-    }
-}
-
-impl Difference {
-    fn new(
-        evc_conform::drive::Difference { transcript, refusal, .. }: &evc_conform::drive::Difference,
-        seed: u64,
-        subject: &Subject,
-        settings: &Settings,
-    ) -> Self {
-        let name_of = |origin: Origin| format!("answer {}", origin.number);
-        let place = name_of(refusal.origin());
-        let run = subject.replay(
-            &refusal.explanation(),
-            settings.keeps_states,
-            evc_conform::Places::Needed,
-        );
-        Self {
-            chart: run.chart(),
-            run: run.refused(refusal, &place),
-            name: subject.deployment.name(),
-            seed,
-            transcript: transcript.clone(),
-            place,
-            answer: subject::answer(refusal),
-            reason: refusal.report(&subject.model, "the program", &name_of),
-        }
-    }
-
-    /// Says that no run explains the last answer, and whether that is certain.
-    fn verdict(&self) -> String {
-        let name = &self.name;
-        if self.answer == Answer::Unknown {
-            format!("found no run of `{name}` that explains it")
-        } else {
-            format!("no run of `{name}` explains it")
-        }
-    }
-
-    fn text(&self, style: &Style) -> String {
-        let palette = &style.palette;
-        let Self { seed, place, reason, .. } = self;
-        let mut text = style.draw(&self.chart) + "\n";
-        for (Exchange { question, answer }, number) in self.transcript.iter().zip(1..) {
-            text += &format!("{number:3}  asked     {question}\n     answered  {answer}\n");
-        }
-        let bad = palette.bad;
-        text += &format!("\n{place}: {bad}{}{bad:#}\n{reason}", self.verdict());
-        text + &format!(
-            "no step of this run can be left out; `--seed {seed} --runs 1` repeats it\n"
-        )
-    }
-}
-
 impl Tested {
     fn differing(difference: Difference) -> Self {
-        let mut left_out = LeftOut::default();
-        if difference.answer == Answer::Unknown {
-            let reason = format!("evc has found no run that explains {}", difference.place);
-            left_out.add(Omission::described(OmissionKind::Run, "the remaining runs", reason));
-        }
-        Self { report: Report::Differed(difference.into()), left_out }
+        let left_out = difference.left_out();
+        Self { report: Report::Differed(difference.into()), left_out, questions: None }
     }
 
     /// [`Answer::No`] if the program differs from the specification. Otherwise the list of what was
@@ -266,7 +195,8 @@ impl Tested {
 
     /// Returns the text of the report, with the list above its last line.
     pub fn text(&self, style: &Style) -> String {
-        self.left_out.above_last_line(&self.report.text(style), style)
+        let questions = self.questions.as_ref().map(Questions::text).unwrap_or_default();
+        questions + &self.left_out.above_last_line(&self.report.text(style), style)
     }
 
     /// Returns the report as one line of JSON. The manual describes the members.
@@ -277,22 +207,18 @@ impl Tested {
             summary: String,
             seed: Option<u64>,
             reason: Option<&'a str>,
+            questions: Option<&'a Questions>,
         }
-        let verdict = match self.answer() {
-            Answer::Yes => "followed",
-            Answer::Unknown => "incomplete",
-            Answer::No => "refused",
+        let (summary, difference) = match &self.report {
+            Report::Followed(line) => (line.trim_end().to_owned(), None),
+            Report::Differed(difference) => (difference.summary(), Some(difference)),
         };
-        let details = match &self.report {
-            Report::Followed(line) => {
-                Details { verdict, summary: line.trim_end().to_owned(), seed: None, reason: None }
-            }
-            Report::Differed(difference) => Details {
-                verdict,
-                summary: format!("{}: {}", difference.place, difference.verdict()),
-                seed: Some(difference.seed),
-                reason: Some(difference.reason.trim_end()),
-            },
+        let details = Details {
+            verdict: verdict(self.answer()),
+            summary,
+            seed: difference.and_then(|difference| difference.seed()),
+            reason: difference.map(|difference| difference.reason()),
+            questions: self.questions.as_ref(),
         };
         json::line("drive", self.answer(), &self.left_out, &details)
     }
@@ -303,7 +229,7 @@ impl Report {
     pub fn answer(&self) -> Answer {
         match self {
             Self::Followed(_) => Answer::Yes,
-            Self::Differed(difference) => difference.answer,
+            Self::Differed(difference) => difference.answer(),
         }
     }
 

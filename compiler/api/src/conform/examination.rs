@@ -16,7 +16,7 @@ use evc_sim::Claims;
 use super::log::Log;
 use super::report::{Outcome, Report};
 use super::subject::{self, Subject};
-use super::{claims, text};
+use super::{claims, late, text};
 use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::error::{Diagnostics, Error, Result};
@@ -92,11 +92,12 @@ fn examine(
     feed: Option<Feed<'_>>,
 ) -> Result<Report> {
     let files = &*deployment.files;
-    let subject = Subject::new(deployment, host)?;
-    let model = &subject.model;
+    let mut subject = Subject::new(deployment, host)?;
     let claims = Claims::of(&subject.deployment, &settings.check, settings.no_claims)?;
     let mut sources = SourceMap::new();
-    let mapping = mapping(files, settings, model, &mut sources)?;
+    let mapping = mapping(files, settings, &subject.model, &mut sources)?;
+    subject.model.allow_late_sends(mapping.late());
+    let model = &subject.model;
     let places = if settings.is_unreplayed { Places::Unneeded } else { Places::Needed };
     let has_duplicates = settings.has_duplicates || deployment.environment.dup > 0;
     let options = Options {
@@ -160,12 +161,14 @@ fn examine(
             ..Report::new(name, &log, outcome, text)
         });
     }
+    let logged_late = search.logged_late();
     if is_following {
         let text = format!("{name}: {}\n", text::lines(&log, ""));
         let mut report = Report::new(name, &log, Outcome::Explained, text);
         if Claims::exist_in(deployment) {
             report.skipped.add(skipped_claims("--follow", false));
         }
+        report.skipped.add(late::unlogged_sends(&logged_late));
         return Ok(report);
     }
 
@@ -176,7 +179,9 @@ fn examine(
         None => {
             let precedence =
                 Precedence::new(&explanation, model, &mapping, replay.trace(), has_duplicates);
-            claims.judge_in(&replay.run, claims::order(precedence))
+            let headers: Vec<_> = mapping.late().iter().map(|kind| model.header(*kind)).collect();
+            let delayed = late::with_delayed_outputs(replay.trace(), &headers);
+            claims.judge_in(delayed.as_ref().unwrap_or(&replay.run), claims::order(precedence))
         }
     };
     let mut verdicts = claims.map(judge).transpose()?;
@@ -191,6 +196,7 @@ fn examine(
     let is_faulty = !text::faults(replay.trace()).is_empty();
     let outcome = if is_faulty { Outcome::Faulty } else { Outcome::Explained };
     let mut report = Report::new(name, &log, outcome, text);
+    report.skipped.add(late::unlogged_sends(&logged_late));
     if skips_claims(deployment, settings.no_claims) {
         report.skipped.add(skipped_claims("--no-claims", verdicts.is_some()));
     }

@@ -11,7 +11,8 @@ use crate::line::{Line, MessagePattern, Statement};
 use crate::model::{Declaration, Kind, Model};
 use crate::pattern::Pattern;
 use crate::run::Run;
-use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
+use crate::run::entry::{Entry, NodeState, Trigger};
+use crate::run::envelope::Envelope;
 
 /// The candidates for a line, the likeliest first. A receipt takes only messages that `allows`
 /// accepts.
@@ -48,18 +49,25 @@ pub fn candidates_ignoring_state(
     let may_happen = !line.is_strict || state.unlogged.is_empty();
     let mut candidates: Vec<Entry> = match &line.statement {
         Statement::Nothing => vec![without_event()],
+        Statement::SendsNoMore if !state.unlogged.is_empty() => Vec::new(),
         Statement::SendsNoMore => {
-            state.unlogged.is_empty().then(without_event).into_iter().collect()
-        }
-        Statement::Sends(wanted) => match with_logged_send(wanted, &without_event()) {
-            candidates if candidates.is_empty() && may_happen => {
-                let actions = senders(run, node, state, wanted).into_iter();
-                actions
-                    .flat_map(|action| with_logged_send(wanted, &event(Trigger::Action(action))))
-                    .collect()
+            let mut entry = without_event();
+            if line.has_new_state {
+                entry.state.before = Rc::clone(&state.after);
             }
-            candidates => candidates,
-        },
+            vec![entry]
+        }
+        Statement::Sends(wanted) => {
+            let mut candidates = with_logged_send(wanted, &without_event());
+            let is_sent_by_latest_event = !candidates.is_empty();
+            candidates.extend(with_late_send(wanted, &without_event()));
+            if !is_sent_by_latest_event && may_happen {
+                for action in senders(run, node, state, wanted) {
+                    candidates.extend(with_logged_send(wanted, &event(Trigger::Action(action))));
+                }
+            }
+            candidates
+        }
         _ if !may_happen => Vec::new(),
         Statement::Restarts(recovery) => vec![event(Trigger::Restart(*recovery))],
         Statement::Does(wanted) if let Some(body) = wanted.body.key() => {
@@ -127,6 +135,22 @@ fn with_logged_send(wanted: &MessagePattern, entry: &Entry) -> Vec<Entry> {
         entry
     };
     matching.map(without).collect()
+}
+
+/// For each waiting send of an earlier event that matches, a copy of `entry` in which that send is
+/// logged. Of equal sends, the line takes that of the latest event, or else the oldest.
+fn with_late_send(wanted: &MessagePattern, entry: &Entry) -> Vec<Entry> {
+    let NodeState { unlogged, late, .. } = &entry.state;
+    let mut candidates = Vec::new();
+    for (position, sent) in late.waiting.iter().enumerate() {
+        let mut preferred = unlogged.iter().chain(late.waiting.iter().take(position));
+        if wanted.matches(&sent.message, Some(sent.to)) && !preferred.any(|it| it.is_like(sent)) {
+            let mut candidate = entry.clone();
+            candidate.state.late.log(position);
+            candidates.push(candidate);
+        }
+    }
+    candidates
 }
 
 /// The actions that a node offers in a state, and that may send the wanted message.

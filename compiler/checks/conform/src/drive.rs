@@ -3,9 +3,16 @@
 //! Each step of the environment becomes lines of a log, and so does each answer of the program. So
 //! the [`Search`] both simulates the other nodes and checks the program. A failing run is shrunk by
 //! delta debugging (A. Zeller, R. Hildebrandt, 2002).
+//!
+//! Instead of a random run, the driver can play a given history of the node. Its messages then come
+//! from outside, and the other nodes take no steps.
 
+mod coverage;
 mod schedule;
 
+use std::rc::Rc;
+
+use evc_interp::Message;
 use evc_runtime::json::write_value;
 use evc_runtime::trace::Recovery;
 use evc_runtime::{Loc, Value};
@@ -19,7 +26,9 @@ use crate::native;
 use crate::pattern::Pattern;
 use crate::refusal::Refusal;
 use crate::run::Run;
+use crate::run::entry::Entry;
 use crate::search::{Options, Search};
+pub use coverage::Coverage;
 pub use schedule::Environment;
 use schedule::{Schedule, Step};
 
@@ -45,8 +54,6 @@ pub struct Difference {
 pub enum Outcome {
     /// The program has followed the specification.
     Followed {
-        /// The number of its answers.
-        answers: usize,
         /// Whether the limit of steps has ended the run while another step was possible.
         is_cut: bool,
     },
@@ -68,6 +75,20 @@ pub enum ProtocolError {
     Malformed(Exchange, String),
 }
 
+/// An event of a history that a program is given.
+#[derive(Clone, Debug)]
+pub enum Event {
+    /// The node receives a message. The model has to allow it as a request.
+    Receipt {
+        /// The message.
+        message: Message,
+        /// The sender that the program is told.
+        from: Option<Loc>,
+    },
+    /// The node restarts.
+    Restart(Recovery),
+}
+
 /// The test driver for a program that takes the place of one node.
 pub struct Driver<'a> {
     /// The specification.
@@ -80,6 +101,8 @@ pub struct Driver<'a> {
     pub tick_ms: u64,
     /// Asks the program a question. Returns its answer, or why there is none.
     pub ask: &'a mut dyn FnMut(&str) -> Result<String, String>,
+    /// What the runs so far have covered.
+    pub coverage: Coverage,
 }
 
 /// The state of the current run.
@@ -87,6 +110,8 @@ struct Session<'m> {
     search: Search<'m>,
     transcript: Vec<Exchange>,
     steps: Vec<Step>,
+    /// Whether the state in an answer has to be that after the event.
+    needs_new_states: bool,
 }
 
 impl<'a> Driver<'a> {
@@ -100,8 +125,22 @@ impl<'a> Driver<'a> {
         seed: u64,
         steps_max: usize,
     ) -> Result<Outcome, ProtocolError> {
-        let mut schedule = Schedule::new(environment, self.node, seed);
-        self.play(steps_max, &mut |run| schedule.next(run))
+        let mut schedule = Schedule::new(environment, self.node, seed, steps_max);
+        self.play(Session::new(self.model), steps_max, &mut |run| schedule.next(run))
+    }
+
+    /// Gives the program the events of a history, from its start.
+    ///
+    /// # Errors
+    /// As [`Self::run`].
+    pub fn play_history(&mut self, history: &[Event]) -> Result<Outcome, ProtocolError> {
+        let node = self.node;
+        let mut steps = history.iter().cloned().map(|event| match event {
+            Event::Receipt { message, from } => Step::Inject { from, message },
+            Event::Restart(recovery) => Step::Restart(node, recovery),
+        });
+        let session = Session { needs_new_states: true, ..Session::new(self.model) };
+        self.play(session, usize::MAX, &mut |_| steps.next())
     }
 
     /// Shrinks a failing run until it is 1-minimal: without any one of its steps, it would pass.
@@ -118,7 +157,8 @@ impl<'a> Driver<'a> {
                 let mut rest = all
                     .filter(|(at, _)| !(start..start + length).contains(at))
                     .map(|(_, step)| step);
-                match self.play(usize::MAX, &mut |run| rest.find_map(|step| adapted(run, step)))? {
+                let next = &mut |run: &Run<'_>| rest.find_map(|step| adapted(run, step));
+                match self.play(Session::new(self.model), usize::MAX, next)? {
                     Outcome::Differed(shorter) => difference = shorter,
                     Outcome::Followed { .. } => start += length,
                 }
@@ -132,15 +172,10 @@ impl<'a> Driver<'a> {
 
     fn play(
         &mut self,
+        mut session: Session<'a>,
         steps_max: usize,
         next: &mut dyn FnMut(&Run<'_>) -> Option<Step>,
     ) -> Result<Outcome, ProtocolError> {
-        let options = Options { has_duplicates: true, ..Options::default() };
-        let mut session = Session {
-            search: Search::new(self.model, options),
-            transcript: Vec::new(),
-            steps: Vec::new(),
-        };
         let parameters = self
             .parameters
             .iter()
@@ -151,36 +186,37 @@ impl<'a> Driver<'a> {
             text(&Value::Loc(self.node))
         );
         self.exchange(&mut session, start, None)?;
-        loop {
+        let is_cut = loop {
+            let before = session.latest_entry(self.node);
             if let Err(refusal) = session.search.explain(u64::MAX) {
                 let Session { transcript, steps, .. } = session;
                 return Ok(Outcome::Differed(Difference { transcript, refusal, steps }));
             }
-            let answers = session.transcript.len();
-            let Some(step) = next(&session.search.run) else {
-                return Ok(Outcome::Followed { answers, is_cut: false });
-            };
+            self.coverage.note_unshown_changes(&before, &session.latest_entry(self.node));
+            let Some(step) = next(&session.search.run) else { break false };
             if session.steps.len() == steps_max {
-                return Ok(Outcome::Followed { answers, is_cut: true });
+                break true;
             }
             session.steps.push(step.clone());
-            self.take(&mut session, step)?;
-        }
+            self.take(&mut session, &step)?;
+        };
+        self.coverage.note_messages(&session.search.run);
+        Ok(Outcome::Followed { is_cut })
     }
 
-    fn take(&mut self, session: &mut Session<'a>, step: Step) -> Result<(), ProtocolError> {
-        let (node, statement, question) = match step {
+    fn take(&mut self, session: &mut Session<'a>, step: &Step) -> Result<(), ProtocolError> {
+        let (node, statement, question) = match step.clone() {
             Step::Time => {
+                self.coverage.count_question(self.model, step);
                 return self.exchange(session, format!(r#"{{"time":{}}}"#, self.tick_ms), None);
             }
             Step::Deliver { from, to, message } => {
-                let name = Json::from(self.model.name_of(&message));
-                let sender = from
-                    .map(|from| format!(r#","from":{}"#, text(&Value::Loc(from))))
-                    .unwrap_or_default();
-                let question =
-                    format!(r#"{{"receives":{name},"value":{}{sender}}}"#, text(&message.body));
-                (to, Statement::Receives(MessagePattern::exactly(&message, from)), Some(question))
+                let statement = Statement::Receives(MessagePattern::exactly(&message, from));
+                (to, statement, Some(self.receipt_question(&message, from)))
+            }
+            Step::Inject { from, message } => {
+                let statement = Statement::Receives(MessagePattern::exactly(&message, None));
+                (self.node, statement, Some(self.receipt_question(&message, from)))
             }
             Step::Act(node, action) => {
                 (node, Statement::Does(MessagePattern::exactly(&action, None)), None)
@@ -191,7 +227,10 @@ impl<'a> Driver<'a> {
             }
         };
         match question.filter(|_| node == self.node) {
-            Some(question) => self.exchange(session, question, Some(statement)),
+            Some(question) => {
+                self.coverage.count_question(self.model, step);
+                self.exchange(session, question, Some(statement))
+            }
             None => {
                 // A fault of a simulated node is not a mistake of the program.
                 let line = Line::new(session.origin(), node, statement);
@@ -199,6 +238,23 @@ impl<'a> Driver<'a> {
                 Ok(())
             }
         }
+    }
+
+    /// Returns a question such as `{"receives":"copy","value":1,"from":"p"}`.
+    fn receipt_question(&self, message: &Message, from: Option<Loc>) -> String {
+        let name = self.model.name_of(message);
+        let mut question = format!(r#"{{"receives":{}"#, Json::from(name));
+        // An include gives its messages other names, which the program does not know.
+        let header = self.model.header_of(message).tokens();
+        if header.last().is_none_or(|last| last.as_str() != name) {
+            let tokens: Vec<&str> = header.iter().map(|token| token.as_str()).collect();
+            question += &format!(r#","header":{}"#, Json::from(tokens.join(" ")));
+        }
+        question += &format!(r#","value":{}"#, text(&message.body));
+        if let Some(from) = from {
+            question += &format!(r#","from":{}"#, text(&Value::Loc(from)));
+        }
+        question + "}"
     }
 
     /// Asks the program about an event, and adds the event and the answer to the log.
@@ -215,10 +271,9 @@ impl<'a> Driver<'a> {
         let exchange = Exchange { question, answer };
         session.transcript.push(exchange.clone());
         let lines = self.lines(session.origin(), event, &exchange.answer);
-        lines
-            .map_err(|reason| ProtocolError::Malformed(exchange, reason))?
-            .into_iter()
-            .for_each(|line| session.search.add(line));
+        for line in lines.map_err(|reason| ProtocolError::Malformed(exchange, reason))? {
+            session.search.add(Line { has_new_state: session.needs_new_states, ..line });
+        }
         Ok(())
     }
 
@@ -254,7 +309,17 @@ impl<'a> Driver<'a> {
     }
 }
 
-impl Session<'_> {
+impl<'m> Session<'m> {
+    fn new(model: &'m Model) -> Self {
+        let options = Options { has_duplicates: true, ..Options::default() };
+        let search = Search::new(model, options);
+        Self { search, transcript: Vec::new(), steps: Vec::new(), needs_new_states: false }
+    }
+
+    fn latest_entry(&self, node: Loc) -> Rc<Entry> {
+        Rc::clone(self.search.run.history(node).last().expect("the first entry is never undone"))
+    }
+
     /// The origin of the lines of the current step.
     fn origin(&self) -> Origin {
         Origin { file: 0, number: self.transcript.len(), item: 0, order: self.steps.len() as u64 }
@@ -287,7 +352,7 @@ fn adapted(run: &Run<'_>, step: &Step) -> Option<Step> {
                 same.or_else(|| offers.iter().find(|offer| similar(action).matches(offer, None)))?;
             Some(Step::Act(*node, action.clone()))
         }
-        Step::Time | Step::Restart(..) => Some(step.clone()),
+        Step::Time | Step::Restart(..) | Step::Inject { .. } => Some(step.clone()),
     }
 }
 

@@ -7,6 +7,7 @@
 use evc_base::listed;
 use evc_deployment::contrast::shortened;
 use evc_ir::Ty;
+use evc_runtime::payload::Payload;
 use evc_runtime::{Tok, Value};
 use serde_json::Value as Json;
 
@@ -113,7 +114,10 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
         Ty::Bool => is(text.and_then(|it| it.parse().ok()).map(Value::Bool), "true or false"),
         Ty::Int => integer(text.as_deref().unwrap_or(""), json).map(|n| Pattern::Is(Value::Int(n))),
         Ty::Real => is(text.map(|it| Value::Real(it.into())), "a real number"),
-        Ty::Str => is(text.map(|it| Value::Str(it.into())), "a string"),
+        Ty::Str => {
+            let text = text.or_else(|| payload_text(json));
+            is(text.map(|it| Value::Str(it.into())), "a string")
+        }
         Ty::Tok => is(text.map(|it| Value::Tok(Tok::new(&it))), "a token as a string"),
         Ty::Loc => location(model, json).map(|loc| Pattern::Is(Value::Loc(loc))),
         Ty::Tuple(types) => tuple(model, json, &types.iter().collect::<Vec<_>>()),
@@ -161,6 +165,15 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
         }
         Ty::Named(_) | Ty::Msg | Ty::Digest | Ty::Function(..) => Ok(Pattern::Opaque(json.clone())),
     }
+}
+
+/// Returns the text of a payload as the runtime writes it: `{"json":"[1]"}` gives `[1]`. A
+/// configuration gives the type `String` to a payload.
+fn payload_text(json: &Json) -> Option<String> {
+    let (constructor, text) = only_member(json)?;
+    let is_payload =
+        [Payload::Bytes, Payload::Json].iter().any(|it| it.constructor() == constructor);
+    text.as_str().filter(|_| is_payload).map(str::to_owned)
 }
 
 /// The location that a JSON value names.

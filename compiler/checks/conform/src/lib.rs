@@ -20,6 +20,7 @@
 //! - A *stuttering* event leaves the state of its node unchanged.
 //! - An *orphan* message is received in the run, but its send has been undone. The term comes from
 //!   rollback recovery.
+//! - A *late* send is logged after a later event of its node.
 //! - A *probe* is a message that asks a process whether it offers one particular action.
 //! - A *refusal* is the verdict that no run explains a line.
 //!
@@ -87,5 +88,5 @@ pub use reader::{Content, FileEnd, Reader, Totals, UnknownLine};
 pub use records::LINE_BYTES_MAX;
 pub use refusal::{Certainty, Refusal, Split};
 pub use replay::Places;
-pub use search::{Options, Search};
+pub use search::{LoggedLate, Options, Search};
 pub use text::{Unread, Unreadable};

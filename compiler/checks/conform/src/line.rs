@@ -36,6 +36,8 @@ pub struct Line {
     /// Whether the log is complete about sends: a new event requires that all sends of the previous
     /// event are logged.
     pub(crate) is_strict: bool,
+    /// Whether its state has to be that after the latest event. Otherwise it may be the old one.
+    pub(crate) has_new_state: bool,
     /// Whether its event may fault, and then has no effect.
     pub(crate) may_fault: bool,
     /// The values of state variables, by their indices.
@@ -73,6 +75,7 @@ impl Line {
             statement,
             is_optional: false,
             is_strict: false,
+            has_new_state: false,
             may_fault: false,
             state: Vec::new(),
         }

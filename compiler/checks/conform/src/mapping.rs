@@ -55,6 +55,7 @@ pub struct Mapping {
     /// The conditions for skipping a line. Each is an object of paths and their required values.
     skip: Vec<Json>,
     omits: Vec<Kind>,
+    late: Vec<Kind>,
     substitutions: Substitutions,
     /// The defaults for missing members: the first words of a line's name, a path and a value.
     missing: Vec<(Vec<String>, String, Json)>,
@@ -140,6 +141,11 @@ impl Mapping {
     /// The messages whose events may be missing from the log.
     pub fn omits(&self) -> &[Kind] {
         &self.omits
+    }
+
+    /// The messages whose sends are always logged, but perhaps after later events.
+    pub fn late(&self) -> &[Kind] {
+        &self.late
     }
 
     /// Whether lines have evc's own form.

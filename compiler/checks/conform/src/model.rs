@@ -1,6 +1,6 @@
 //! The model with which a log is compared: the specification with its configuration.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::alternatives;
 use evc_interp::{Machine, Message, Messages};
@@ -67,6 +67,8 @@ pub struct Model {
     pub(crate) variables: Vec<(String, Ty)>,
     data: BTreeMap<String, Vec<(String, Ty)>>,
     pub(crate) probes: Probes,
+    /// The kinds of the sends that may be logged after later events.
+    pub(crate) late: BTreeSet<Kind>,
 }
 
 impl Model {
@@ -91,9 +93,20 @@ impl Model {
             variables: root.vars.iter().map(|var| (var.name.to_string(), var.ty.clone())).collect(),
             data: data.collect(),
             probes,
+            late: BTreeSet::new(),
             schema,
             setting,
         }
+    }
+
+    /// Lets lines log sends of these kinds after later events of their nodes.
+    pub fn allow_late_sends(&mut self, kinds: &[Kind]) {
+        self.late.extend(kinds);
+    }
+
+    /// Lets these messages arrive at their nodes at any time, as the requests of clients do.
+    pub fn allow_requests(&mut self, requests: impl IntoIterator<Item = (Loc, Message)>) {
+        self.setting.requests.extend(requests);
     }
 
     /// The message with a name or a header.
@@ -124,6 +137,21 @@ impl Model {
     /// The header of a kind of message.
     pub fn header(&self, kind: Kind) -> &Header {
         &self.declaration(kind).header
+    }
+
+    /// The header of a message.
+    pub(crate) fn header_of<'m>(&'m self, message: &'m Message) -> &'m Header {
+        self.schema.header(message)
+    }
+
+    /// The message that a node handles at a restart with its state, if it notices such restarts.
+    pub fn restart_message(&self) -> Option<Message> {
+        evc_runtime::schema::restart(&self.schema)
+    }
+
+    /// Whether a message is an action.
+    pub fn is_action(&self, message: &Message) -> bool {
+        self.schema.is_action(message)
     }
 
     pub(crate) fn kinds(&self) -> impl Iterator<Item = Kind> {
@@ -196,7 +224,7 @@ impl Model {
     }
 
     /// The name of a message.
-    pub(crate) fn name_of(&self, message: &Message) -> &str {
+    pub fn name_of(&self, message: &Message) -> &str {
         Kind::of(message).map_or("evc boot", |kind| &self.declaration(kind).name)
     }
 }

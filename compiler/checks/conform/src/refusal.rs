@@ -15,7 +15,9 @@ use crate::explanation::{Explanation, describe_event};
 use crate::line::{Line, MessagePattern, Origin, Statement};
 use crate::model::{Kind, Model};
 use crate::pattern::{Difference, Pattern, alone, compared};
-use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
+use crate::run::entry::{Entry, NodeState, Trigger};
+use crate::run::envelope::Envelope;
+use crate::run::late::WAITING_MAX;
 use crate::run::{Histories, Run};
 
 /// The number of alternatives that a refusal shows.
@@ -222,23 +224,14 @@ fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comp
             let similar = MessagePattern { body: Pattern::Any, ..wanted.clone() };
             let actions = senders(run, node, state, &similar).into_iter().take(TRIED_MAX);
             let mut all = state.unlogged.clone();
+            all.extend(state.late.waiting.iter().cloned());
             if all.iter().all(|sent| Kind::of(&sent.message) != Some(wanted.kind)) {
                 let sent = actions
                     .flat_map(|it| run.event(node, state, Trigger::Action(it)).state.unlogged);
                 all.extend(sent.filter(|sent| Kind::of(&sent.message) == Some(wanted.kind)));
             }
             let all = closest_of(wanted, all, |sent| (&sent.message, Some(sent.to)));
-            let is_repeated = |entry: &&Rc<Entry>| {
-                entry.sent().iter().any(|it| wanted.matches(&it.message, Some(it.to)))
-            };
-            if let Some(earlier) =
-                run.history(node).iter().rev().find(is_repeated).and_then(|it| it.line.as_ref())
-            {
-                help = Some(format!(
-                    "{node} has sent such a message at {}; a send is logged once, before the next event",
-                    place(earlier.origin)
-                ));
-            }
+            help = send_hint(run, node, wanted, place);
             alternatives.extend(all.iter().map(sends));
             Some(format!(
                 "{node} sends nothing more at this event, and none of its actions sends this \
@@ -337,6 +330,37 @@ fn differences(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
         ));
     }
     comparison
+}
+
+/// Returns a hint if an earlier event has sent the message of a refused line.
+fn send_hint(
+    run: &Run<'_>,
+    node: Loc,
+    wanted: &MessagePattern,
+    place: &dyn Fn(Origin) -> String,
+) -> Option<String> {
+    let is_wanted = |sent: &Rc<Envelope>| wanted.matches(&sent.message, Some(sent.to));
+    let history = run.history(node);
+    let sending = history.iter().rfind(|entry| entry.sent().iter().any(is_wanted))?;
+    let earlier = place(sending.line.as_ref()?.origin);
+    let is_restart = |entry: &Rc<Entry>| {
+        entry.event.as_ref().is_some_and(|event| matches!(event.trigger, Trigger::Restart(_)))
+    };
+    let (_, since_restart) = history.split_at(history.iter().rposition(is_restart).unwrap_or(0));
+    // The last entry before an event knows which of the earlier sends have no line.
+    let is_overtaken = since_restart
+        .iter()
+        .zip(since_restart.iter().skip(1))
+        .any(|(entry, next)| next.event.is_some() && entry.state.unlogged.iter().any(is_wanted));
+    let rule = if run.model.late.contains(&wanted.kind) {
+        format!("a send is logged once, before a restart, and at most {WAITING_MAX} sends wait")
+    } else if is_overtaken {
+        let name = &run.model.declaration(wanted.kind).name;
+        format!("if sends are logged after later events, add `late = [\"{name}\"]` to the mapping")
+    } else {
+        "a send is logged once, before the next event".to_owned()
+    };
+    Some(format!("{node} has sent such a message at {earlier}; {rule}"))
 }
 
 fn receipt_hint(

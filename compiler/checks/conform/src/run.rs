@@ -4,7 +4,9 @@
 //! orphans, until the node sends equal messages, which take their place.
 
 pub mod entry;
+pub mod envelope;
 mod inbox;
+pub mod late;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,8 +18,10 @@ use evc_runtime::{Effects, Loc, Process, Schema};
 
 use crate::line::Line;
 use crate::model::Model;
-use entry::{Entry, Envelope, Event, NodeState, Snapshot, Trigger};
+use entry::{Entry, Event, NodeState, Snapshot, Trigger};
+use envelope::Envelope;
 use inbox::Inbox;
+use late::LateSends;
 
 /// The entries of each node. The first entry of a node has no line.
 pub type Histories = BTreeMap<Loc, Vec<Rc<Entry>>>;
@@ -56,6 +60,7 @@ impl<'m> Run<'m> {
                 after,
                 shown: BTreeSet::new(),
                 unlogged: Vec::new(),
+                late: LateSends::default(),
                 incarnation: 0,
                 faulted: Vec::new(),
             };
@@ -200,8 +205,10 @@ impl<'m> Run<'m> {
         let after =
             if machine == before.machine { Rc::clone(&before) } else { Snapshot::new(machine) };
         let shown = BTreeSet::new();
+        let is_restart = matches!(trigger, Trigger::Restart(_));
+        let late = state.late.after_event(&state.unlogged, &self.model.late, is_restart);
         let state =
-            NodeState { before, after, shown, unlogged: sent.clone(), incarnation, faulted };
+            NodeState { before, after, shown, unlogged: sent.clone(), late, incarnation, faulted };
         Entry { line: None, event: Some(Event { trigger, sent, fault: fault.map(Rc::new) }), state }
     }
 
@@ -214,6 +221,7 @@ impl<'m> Run<'m> {
             entry.state.before = Rc::clone(&state.before);
             entry.state.shown.clone_from(&state.shown);
             entry.state.unlogged.splice(0..0, state.unlogged.iter().cloned());
+            entry.state.late.clone_from(&state.late);
         }
         entry
     }

@@ -23,7 +23,7 @@ use crate::line::{Line, Origin, Statement};
 use crate::model::{Kind, Model};
 use crate::refusal::{Certainty, Refusal, Split};
 use crate::run::Run;
-use crate::run::entry::Envelope;
+use crate::run::envelope::Envelope;
 use crate::timestamp::Timestamp;
 use backtrack::Trail;
 
@@ -47,6 +47,17 @@ impl Default for Options {
     fn default() -> Self {
         Self { omits: BTreeSet::new(), has_duplicates: false, steps_max: 1_000_000 }
     }
+}
+
+/// A kind of message whose sends a node has logged after later events.
+#[derive(Clone, Debug)]
+pub struct LoggedLate {
+    /// The node.
+    pub node: Loc,
+    /// The name of the message.
+    pub name: String,
+    /// Whether one of these sends has no line. A stale message may then pass for the missing one.
+    pub lacks_line: bool,
 }
 
 /// The lines of a node that are not explained yet.
@@ -138,6 +149,10 @@ impl<'m> Search<'m> {
     /// cannot be continued then.
     pub fn explain(&mut self, due: u64) -> Result<(), Box<Refusal>> {
         self.explain_in_order(due).map_err(|mut refusal| {
+            let mut entries = refusal.histories.get(&refusal.node()).into_iter().flatten();
+            if entries.next_back().is_some_and(|entry| entry.state.late.has_overflowed) {
+                refusal.certainty = Certainty::Limited;
+            }
             refusal.certainty = self.split.map_or(refusal.certainty, Certainty::Assumed);
             refusal
         })
@@ -179,6 +194,21 @@ impl<'m> Search<'m> {
     /// The run that explains the lines so far.
     pub fn explanation(&self) -> Explanation {
         Explanation::new(&self.run.histories, u64::MAX)
+    }
+
+    /// Returns the kinds of the sends that are logged late in the run so far.
+    pub fn logged_late(&self) -> Vec<LoggedLate> {
+        let model = self.run.model;
+        let mut all = Vec::new();
+        for node in model.nodes() {
+            let state = self.run.state(node);
+            all.extend(state.late.logged.iter().map(|kind| LoggedLate {
+                node,
+                name: model.declaration(*kind).name.clone(),
+                lacks_line: state.late.lacks_line(*kind, &state.unlogged),
+            }));
+        }
+        all
     }
 
     fn queue(&mut self, node: Loc) -> &mut Queue {

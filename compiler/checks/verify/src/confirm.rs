@@ -4,6 +4,7 @@ pub(crate) mod agreement;
 pub(crate) mod built;
 pub(crate) mod confirmation;
 pub(crate) mod counterexample;
+pub(crate) mod cover;
 pub(crate) mod history;
 pub(crate) mod lockstep;
 pub(crate) mod random_runs;

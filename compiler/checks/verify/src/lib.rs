@@ -40,7 +40,8 @@
 //! has its `history`, and a `step_log` keeps the steps, or a sample of them. In the `confirmation`,
 //! the definition of the language takes these steps in `lockstep` with the compiled processes.
 //! `built` does the same for random runs of a program that was built, and `agreement` compares
-//! such a program with the interpreter in all states.
+//! such a program with the interpreter in all states. `cover` hands out the steps of some nodes, so
+//! that a program of the user can take them.
 //!
 //! # Terms
 //!
@@ -111,6 +112,7 @@ pub use confirm::agreement::compare_engines;
 pub use confirm::built::{Exercised, confirm_built, confirm_remote};
 pub use confirm::confirmation::Confirmed;
 pub use confirm::counterexample::{End, Found, Length, Stall};
+pub use confirm::cover::{Cover, SearchedSteps, Transition, searched_steps};
 pub use confirm::lockstep::{Difference, Miscompilation};
 pub use confirm::replay::Replayed;
 pub use error::{Conflict, Outcome, VerifyError};

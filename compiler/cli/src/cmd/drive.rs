@@ -1,8 +1,9 @@
-//! `evc drive`: puts a program in the place of a node in simulated runs.
+//! `evc drive`: puts a program in the place of a node, in simulated runs or in searched steps.
 
 mod program;
 
 use std::ffi::OsString;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -14,13 +15,31 @@ use evc_options::{Overrides, RunFiles};
 use evc_runtime::rng::Probability;
 
 use crate::deployment::{configure, load};
-use crate::failure::{Outcome, answered};
+use crate::failure::{Outcome, answered, environment, input};
 use crate::host::Local;
 use crate::output::{Output, print};
 use crate::terminal;
 use program::Program;
 
-/// Test a program in the place of one node, in simulated runs
+/// The default number of random runs.
+const RUNS: u64 = 100;
+
+/// The default probability that a message is lost, and that it is duplicated.
+const FAILURE_RATE: f64 = 0.1;
+
+/// The default for the milliseconds that pass at a question about the time.
+const TICK_MS: u64 = 50;
+
+/// Where the steps of the program come from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+enum Schedule {
+    /// Simulated runs with random choices
+    Random,
+    /// Each step that the node takes in a search of all states
+    Search,
+}
+
+/// Test a program in the place of a node
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The specification, or the folder that contains it
@@ -30,25 +49,28 @@ pub struct Arguments {
     config: Option<PathBuf>,
     #[command(flatten)]
     overrides: Overrides,
-    /// The node that the program replaces
+    /// The node that the program replaces; with `--schedule search` also several, as in `a,b`
     #[arg(long, value_name = "NODE")]
     node: String,
-    /// The seed of the first run
-    #[arg(long, default_value_t = 0)]
-    seed: u64,
-    /// Make N runs with consecutive seeds
-    #[arg(long, value_name = "N", default_value_t = 100,
-        value_parser = clap::value_parser!(u64).range(1..))]
-    runs: u64,
-    /// End each run after N steps
-    #[arg(long, value_name = "N", default_value_t = drive::STEPS)]
-    steps: usize,
-    /// The probability that a message between nodes is lost, from 0 to 1
-    #[arg(long, value_name = "P", default_value = "0.1")]
-    drop_rate: Probability,
+    /// Where the steps of the program come from
+    #[arg(long, value_enum, default_value_t = Schedule::Random)]
+    schedule: Schedule,
+    /// The seed of the first run [default: 0]
+    #[arg(long)]
+    seed: Option<u64>,
+    /// Make N runs with consecutive seeds [default: 100]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    runs: Option<u64>,
+    /// End each run after N steps [default: 200]
+    #[arg(long, value_name = "N")]
+    steps: Option<usize>,
+    /// The probability that a message between nodes is lost, from 0 to 1 [default: 0.1]
+    #[arg(long, value_name = "P")]
+    drop_rate: Option<Probability>,
     /// The probability that a message arrives twice. With `links = "fifo"`, none does
-    #[arg(long, value_name = "P", default_value = "0.1")]
-    dup_rate: Probability,
+    /// [default: 0.1]
+    #[arg(long, value_name = "P")]
+    dup_rate: Option<Probability>,
     /// Crashes after which a node restarts: a number, names as in `w1,w2`, or `3 of w1,w2`
     /// [default: those of `[environment]`]
     #[arg(long, value_name = "NODES")]
@@ -57,8 +79,9 @@ pub struct Arguments {
     #[arg(long, value_name = "STATE")]
     recovery: Option<Recoveries>,
     /// How many milliseconds pass for the program each time that it may take an action
-    #[arg(long, value_name = "MS", default_value_t = 50)]
-    tick: u64,
+    /// [default: 50]
+    #[arg(long, value_name = "MS")]
+    tick: Option<u64>,
     /// How many seconds the program may take for an answer
     #[arg(long, value_name = "SECONDS", default_value_t = 30)]
     timeout: u64,
@@ -67,42 +90,105 @@ pub struct Arguments {
     json: bool,
     #[command(flatten)]
     files: RunFiles,
+    /// Start no program: print the questions, and read the answers from standard input. The report
+    /// goes to standard error
+    #[arg(long, conflicts_with = "command")]
+    stdio: bool,
     /// The program with its arguments
-    #[arg(value_name = "PROGRAM", last = true, required = true)]
+    #[arg(value_name = "PROGRAM", last = true, required_unless_present = "stdio")]
     command: Vec<OsString>,
 }
 
 impl Arguments {
-    fn settings(&self) -> Settings {
-        let crashes = self.crashes.clone();
+    fn failures(&self) -> Failures {
+        Failures {
+            crashes: self.crashes.clone(),
+            recovery: self.recovery.clone(),
+            ..Failures::default()
+        }
+    }
+
+    fn random_runs(&self) -> Settings {
+        let usual_rate = Probability::new(FAILURE_RATE).expect("the rate is between 0 and 1");
         Settings {
             node: self.node.clone(),
-            seed: self.seed,
-            runs: self.runs,
-            steps: self.steps,
-            drop_rate: self.drop_rate,
-            dup_rate: self.dup_rate,
-            failures: Failures { crashes, recovery: self.recovery.clone(), ..Failures::default() },
-            tick_ms: self.tick,
+            seed: self.seed.unwrap_or(0),
+            runs: self.runs.unwrap_or(RUNS),
+            steps: self.steps.unwrap_or(drive::STEPS),
+            drop_rate: self.drop_rate.unwrap_or(usual_rate),
+            dup_rate: self.dup_rate.unwrap_or(usual_rate),
+            failures: self.failures(),
+            tick_ms: self.tick.unwrap_or(TICK_MS),
             keeps_states: self.files.show_states(),
         }
     }
+
+    /// Refuses the options of random runs, which a search would ignore.
+    fn check_options_of_search(&self) -> Outcome {
+        let options = [
+            ("--seed", self.seed.is_some()),
+            ("--runs", self.runs.is_some()),
+            ("--steps", self.steps.is_some()),
+            ("--drop-rate", self.drop_rate.is_some()),
+            ("--dup-rate", self.dup_rate.is_some()),
+            ("--tick", self.tick.is_some()),
+        ];
+        match options.into_iter().find(|(_, is_given)| *is_given) {
+            Some((option, _)) => {
+                Err(input(format!("`{option}` is for random runs, not for `--schedule search`"))
+                    .help("remove it; the table `[verify]` sets the failures of a search"))
+            }
+            None => Ok(()),
+        }
+    }
+
+    /// Prints the report. With `--stdio`, standard output belongs to the questions.
+    fn print_report(&self, report: &str) -> Outcome {
+        if self.stdio {
+            return std::io::stderr().write_all(report.as_bytes()).map_err(environment);
+        }
+        print(report)
+    }
 }
 
-/// Makes the runs, and prints the result.
+/// Questions the program, and prints the result.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
+    if arguments.schedule == Schedule::Search {
+        arguments.check_options_of_search()?;
+    }
     let Pair { specification, configuration } =
         discovery::usual(&Disk, Path::new(&arguments.file), arguments.config.as_deref())?;
     let specification = load(&specification, output)?;
     let deployment = configure(specification, &configuration, &arguments.overrides, output)?;
     let host = &Local::new(output);
     arguments.files.check(&deployment.analysis, [&configuration], host)?;
-    let mut program = Program::start(&arguments.command, Duration::from_secs(arguments.timeout))?;
+    let timeout = Duration::from_secs(arguments.timeout);
+    let mut program = if arguments.stdio {
+        Program::caller(timeout)
+    } else {
+        Program::start(&arguments.command, timeout)?
+    };
     let ask = |question: &str| program.ask(question);
-    let tested = drive::test_program(&deployment, &arguments.settings(), host, ask)?;
-    if let Report::Differed(difference) = &tested.report {
-        arguments.files.write(&difference.run, host)?;
+    let style = terminal::style();
+    match arguments.schedule {
+        Schedule::Random => {
+            let tested = drive::test_program(&deployment, &arguments.random_runs(), host, ask)?;
+            if let Report::Differed(difference) = &tested.report {
+                arguments.files.write(&difference.run, host)?;
+            }
+            let report = if arguments.json { tested.json() } else { tested.text(&style) };
+            arguments.print_report(&report)?;
+            answered(tested.answer())
+        }
+        Schedule::Search => {
+            let nodes: Vec<String> = arguments.node.split(',').map(|it| it.trim().into()).collect();
+            let searched = drive::searched(&deployment, &nodes, &arguments.failures(), host, ask)?;
+            if let Some(difference) = searched.difference() {
+                arguments.files.write(&difference.run, host)?;
+            }
+            let report = if arguments.json { searched.json() } else { searched.text(&style) };
+            arguments.print_report(&report)?;
+            answered(searched.answer())
+        }
     }
-    print(&if arguments.json { tested.json() } else { tested.text(&terminal::style()) })?;
-    answered(tested.answer())
 }

@@ -78,6 +78,7 @@ evc_tests::test_each! {
     hidden_values,
     #[ignore = "slow"]
     large_searches,
+    late_sends,
     #[ignore = "slow"]
     liars_reported,
     #[ignore = "slow"]
@@ -151,6 +152,7 @@ evc_tests::test_each! {
     shortest_runs,
     silent_processes,
     skipped_files,
+    stand_ins,
     strong_fairness,
     suites,
     symmetry_delays,

@@ -6,6 +6,8 @@ use crate::command::{Ended, end_of};
 use crate::conform::logs::RELAY;
 use crate::kit::sketch::{Sketch, first};
 
+mod searched;
+
 /// Drives a script in the place of a node.
 fn drive(name: &str, options: &str, script: &str) -> Ended {
     let sketch = Sketch::new(&format!("drive-{name}"), RELAY, &first("a", "add", "3"));
@@ -25,6 +27,7 @@ fn a_program_that_follows_the_specification_passes() {
     let ended = drive("right", "--node a --runs 3 --steps 10", &passing(3));
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     expect![[r#"
+        questions: 3 with `add`, 21 about the time
         s: the program follows it as a in 3 runs, with 24 answers
     "#]]
     .assert_eq(&ended.out);
@@ -68,10 +71,10 @@ fn the_default_limits_are_named() {
         ended.out
     };
     expect![[r#"
-        left out: the rest of 2 runs, because `--steps` is 200 by default
+        questions: 20 with `add`, 131 about the time
         left out: the runs with more than 10 requests of a client, because `[[clients]]` has no `times`
-        s: the program follows it as a in 2 runs, with 359 answers
-        {"command":"drive","answer":"yes","status":0,"verdict":"followed","summary":"s: the program follows it as a in 2 runs, with 359 answers","seed":null,"reason":null,"left_out":[{"kind":"run","names":[],"description":"the rest of 2 runs","reason":"`--steps` is 200 by default","status":0},{"kind":"run","names":[],"description":"the runs with more than 10 requests of a client","reason":"`[[clients]]` has no `times`","status":0}]}
+        s: the program follows it as a in 2 runs, with 151 answers
+        {"command":"drive","answer":"yes","status":0,"verdict":"followed","summary":"s: the program follows it as a in 2 runs, with 151 answers","seed":null,"reason":null,"questions":{"receives":{"add":20},"time":131,"restarts":0},"left_out":[{"kind":"run","names":[],"description":"the runs with more than 10 requests of a client","reason":"`[[clients]]` has no `times`","status":0}]}
     "#]].assert_eq(&(drive("") + &drive("--json ")));
 }
 
@@ -80,7 +83,7 @@ fn a_difference_is_reported_as_json() {
     let ended = drive("json", "--node a --seed 7 --json", &passing(4));
     assert_eq!(ended.status, Some(1), "{}", ended.err);
     expect![[r#"
-        {"command":"drive","answer":"no","status":1,"verdict":"refused","summary":"answer 2: no run of `s` explains it","seed":7,"reason":"  the program:        a sends pass 4 to b\n  the specification:  a sends pass 3 to b\n  the latest event of a (answer 2): it receives add 3\n  a is in its initial state"}
+        {"command":"drive","answer":"no","status":1,"verdict":"refused","summary":"answer 2: no run of `s` explains it","seed":7,"reason":"  the program:        a sends pass 4 to b\n  the specification:  a sends pass 3 to b\n  the latest event of a (answer 2): it receives add 3\n  a is in its initial state","questions":null}
     "#]].assert_eq(&ended.out);
 }
 
@@ -124,4 +127,44 @@ fn a_program_that_breaks_the_protocol_is_reported() {
     "#]].assert_eq(&texts.concat());
     assert_eq!(drive("broken", "--node a --timeout 0", "exec sleep 100").status, Some(2));
     assert_eq!(drive("broken", "--node user", "exit").status, Some(1));
+}
+
+/// The server accepts requests only after ten round trips, and the program never answers one.
+#[test]
+fn requests_also_come_late_in_a_run() {
+    let text = "input begin : Unit input put : Int internal ping : Int internal pong : Int
+        output stored : Int
+        process Peer = \\slf. ()
+          on begin slf () s = {ping'send a 1}
+          on pong slf k s = {ping'send a (k + 1) | k < 10} ;;
+        process Server = \\slf. false
+          on ping slf k is_open = (is_open or k = 10, {pong'send b k})
+          on put slf item is_open = {stored'send user item | is_open} ;;
+        main Server @ {a} || Peer @ {b}";
+    let client = "[[clients]]\nto = 'a'\nheader = 'put'\nvalues = ['1']\ntimes = 1\n";
+    let sketch = Sketch::new("drive-late", text, &(first("b", "begin", "()") + client));
+    let script = r#"while read -r q; do s=; case $q in *ping*) k=${q#*value\":}; k=${k%%,*}
+        s="{\"to\":\"b\",\"header\":\"pong\",\"value\":$k}";; esac; echo "{\"sends\":[$s]}"; done"#;
+    let drive = |options: &str| {
+        let mut command = sketch.command(&format!("drive --node a --dup-rate 0 {options} --"));
+        end_of(command.args(["sh", "-c", script]), b"")
+    };
+    let ended = drive("--runs 10 --drop-rate 0");
+    assert!(ended.status == Some(1) && ended.out.contains("sends stored 1"), "{}", ended.out);
+    let ended = drive("--runs 10 --drop-rate 1");
+    expect![[r#"
+        questions: 10 with `put`
+        left out: the messages `pong` and `stored`, because no run has such a message
+        s: the program follows it as a in 10 runs, with 10 answers
+    "#]]
+    .assert_eq(&ended.out);
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn a_program_that_hangs_leaves_no_child_behind() {
+    // The child inherits evc's standard error, so its end is a part of the end of the command.
+    let ended = drive("hanging", "--node a --timeout 1", "sleep 100000 & wait");
+    assert_eq!(ended.status, Some(2));
+    assert!(ended.err.contains("it has written no line for 1 s"), "{}", ended.err);
 }

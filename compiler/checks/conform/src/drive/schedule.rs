@@ -1,5 +1,6 @@
 //! The random scheduler: it chooses which message arrives next, and which failures happen.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -10,13 +11,17 @@ use evc_runtime::rng::{Probability, Rng};
 use evc_runtime::trace::Recovery;
 
 use crate::run::Run;
-use crate::run::entry::Envelope;
+use crate::run::envelope::Envelope;
 
 /// The mean number of steps between two restarts.
 const RESTART_GAP: u64 = 15;
 
 /// How much likelier the arrival of a message is than an action, a request or a timer.
 const MESSAGE_WEIGHT: u64 = 4;
+
+/// The number of times in a row that time passes for a program whose node offers no action. The
+/// program must stay silent then, but further questions would only fill the run.
+const IDLE_TICKS_MAX: u32 = 20;
 
 /// The failures and the clients of the simulated runs.
 #[derive(Clone, Debug)]
@@ -45,6 +50,11 @@ pub enum Step {
         to: Loc,
         message: Message,
     },
+    /// A message arrives at the program, although no node of this run has sent it.
+    Inject {
+        from: Option<Loc>,
+        message: Message,
+    },
     /// A simulated node takes an action.
     Act(Loc, Message),
     /// The program may take an action.
@@ -54,45 +64,72 @@ pub enum Step {
 
 /// The random choices of one run.
 pub struct Schedule {
-    /// The environment, with the remaining numbers of restarts and requests.
+    /// The environment, with the remaining number of restarts.
     left: Environment,
     rng: Rng,
     /// The node of the program.
     driven: Loc,
     /// For each message that was seen in flight, the number of its remaining deliveries.
     arrivals: BTreeMap<u64, u32>,
+    /// For each client, the steps from which its remaining requests are due, the earliest last.
+    requests_due: Vec<Vec<u64>>,
+    /// The number of the next step. It jumps ahead if only a later request can happen.
+    now: u64,
+    /// How often time has passed since the latest event of the program, while it had no action.
+    idle_ticks: u32,
 }
 
 impl Schedule {
-    pub fn new(environment: &Environment, driven: Loc, seed: u64) -> Self {
-        Self { left: environment.clone(), rng: Rng::new(seed), driven, arrivals: BTreeMap::new() }
+    /// The schedule of a seed, for a run of at most `steps_max` steps.
+    pub fn new(environment: &Environment, driven: Loc, seed: u64, steps_max: usize) -> Self {
+        let mut rng = Rng::new(seed);
+        Self {
+            requests_due: spread_requests(environment, steps_max as u64, &mut rng),
+            left: environment.clone(),
+            rng,
+            driven,
+            arrivals: BTreeMap::new(),
+            now: 0,
+            idle_ticks: 0,
+        }
     }
 
     /// The next step; `None` if nothing can happen.
     pub fn next(&mut self, run: &Run<'_>) -> Option<Step> {
+        let step = self.choose(run)?;
+        self.now += 1;
+        match &step {
+            Step::Time if !has_offers(run, self.driven) => self.idle_ticks += 1,
+            Step::Deliver { to: node, .. } | Step::Restart(node, _) if *node == self.driven => {
+                self.idle_ticks = 0;
+            }
+            _ => {}
+        }
+        Some(step)
+    }
+
+    fn choose(&mut self, run: &Run<'_>) -> Option<Step> {
         let in_flight = self.in_flight(run);
         let has_actions =
             run.model.messages.iter().any(|message| message.direction == Direction::Action);
-        let acting = run.model.nodes().filter(|node| {
-            if *node == self.driven {
-                has_actions
-            } else {
-                !run.offers(*node, run.state(*node)).is_empty()
-            }
-        });
-        let acting: Vec<Loc> = acting.collect();
-        let clients = self.left.clients.iter().filter(|(times, _)| *times > 0).count();
-        let weight = |envelope: &Envelope| if envelope.is_local() { 1 } else { MESSAGE_WEIGHT };
-        let total = in_flight.iter().map(|envelope| weight(envelope)).sum::<u64>()
-            + (acting.len() + clients) as u64;
-        if total == 0 {
-            return None;
+        let may_idle = has_actions && self.idle_ticks < IDLE_TICKS_MAX;
+        let may_act = |node: &Loc| has_offers(run, *node) || *node == self.driven && may_idle;
+        let acting: Vec<Loc> = run.model.nodes().filter(may_act).collect();
+        if in_flight.is_empty() && acting.is_empty() {
+            let earliest = self.requests_due.iter().filter_map(|steps| steps.last()).min()?;
+            self.now = self.now.max(*earliest);
         }
+        let is_due = |steps: &Vec<u64>| steps.last().is_some_and(|step| *step <= self.now);
+        let clients = self.requests_due.iter().enumerate().filter(|(_, steps)| is_due(steps));
+        let clients: Vec<usize> = clients.map(|(client, _)| client).collect();
         if self.left.restarts > 0 && self.rng.below(RESTART_GAP) == 0 {
             self.left.restarts -= 1;
             let (node, recovery) = *any(&self.left.restarting, &mut self.rng);
             return Some(Step::Restart(node, recovery));
         }
+        let weight = |envelope: &Envelope| if envelope.is_local() { 1 } else { MESSAGE_WEIGHT };
+        let total = in_flight.iter().map(|envelope| weight(envelope)).sum::<u64>()
+            + (acting.len() + clients.len()) as u64;
         let mut chosen = self.rng.below(total);
         for envelope in in_flight {
             let Some(rest) = chosen.checked_sub(weight(&envelope)) else {
@@ -108,14 +145,18 @@ impl Schedule {
                 Step::Act(*node, any(&run.offers(*node, run.state(*node)), &mut self.rng).clone())
             }
             None => {
-                let mut clients = self.left.clients.iter_mut().filter(|(times, _)| *times > 0);
-                let (times, requests) =
-                    clients.nth(chosen as usize - acting.len()).expect("it was counted");
-                *times -= 1;
-                let (to, message) = any(requests, &mut self.rng).clone();
-                Step::Deliver { from: None, to, message }
+                let client = clients.get(chosen as usize - acting.len()).expect("it was counted");
+                self.request_of(*client)
             }
         })
+    }
+
+    /// Takes one request from a client.
+    fn request_of(&mut self, client: usize) -> Step {
+        self.requests_due.get_mut(client).expect("each client has its steps").pop();
+        let (_, requests) = self.left.clients.get(client).expect("it is one of the clients");
+        let (to, message) = any(requests, &mut self.rng).clone();
+        Step::Deliver { from: None, to, message }
     }
 
     /// The messages that may arrive next. Decides whether each new message is lost or duplicated.
@@ -143,6 +184,32 @@ impl Schedule {
         }
         found
     }
+}
+
+/// Draws, for each request of each client, the step from which it is due. Half of the requests are
+/// due together with the previous one, so that requests also overlap. The last quarter of the run
+/// is left for their effects.
+fn spread_requests(environment: &Environment, steps_max: u64, rng: &mut Rng) -> Vec<Vec<u64>> {
+    let latest = steps_max - steps_max / 4;
+    let mut previous = 0;
+    let mut all = Vec::new();
+    for (times, _) in &environment.clients {
+        let mut steps = Vec::new();
+        // A run has no room for more requests than steps.
+        for _ in 0..u64::from(*times).min(steps_max) {
+            if rng.below(2) == 0 {
+                previous = rng.below(latest);
+            }
+            steps.push(previous);
+        }
+        steps.sort_unstable_by_key(|step| Reverse(*step));
+        all.push(steps);
+    }
+    all
+}
+
+fn has_offers(run: &Run<'_>, node: Loc) -> bool {
+    !run.offers(node, run.state(node)).is_empty()
 }
 
 fn any<'t, T>(all: &'t [T], rng: &mut Rng) -> &'t T {

@@ -15,7 +15,7 @@ use crate::records::TextPattern;
 use crate::timestamp::ClockForm;
 use crate::{native, timestamp};
 
-const KEYS: [&str; 18] = [
+const KEYS: [&str; 19] = [
     "event",
     "pattern",
     "objects",
@@ -29,6 +29,7 @@ const KEYS: [&str; 18] = [
     "to",
     "skip",
     "omits",
+    "late",
     "words",
     "missing",
     "state",
@@ -122,6 +123,17 @@ impl Reader<'_> {
                     let unknown =
                         |hint| unknown(codes::UNKNOWN_MESSAGE, text.span(), "message", name, hint);
                     self.mapping.omits.extend(kinds.map_err(unknown)?);
+                }
+            }
+            "late" => {
+                for name in field.one_or_more() {
+                    let text = text(name)?;
+                    let kind = native::kind(self.model, "sends", text.as_str());
+                    let kind = kind.map_err(|(problem, _)| {
+                        let help = "list messages that nodes send, as in `late = [\"reply\"]`";
+                        Diagnostic::error(codes::UNKNOWN_MESSAGE, text.span(), problem).help(help)
+                    })?;
+                    self.mapping.late.push(kind);
                 }
             }
             "words" => self.entries(field.table("words")?, Self::words),

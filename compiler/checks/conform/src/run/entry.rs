@@ -1,66 +1,17 @@
 //! The elements of the history of a node.
 
-use std::cell::{Cell, OnceCell};
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
 use evc_interp::{Machine, Message};
+use evc_runtime::Fault;
 use evc_runtime::trace::Recovery;
-use evc_runtime::{Fault, Loc};
 
+use super::envelope::{Envelope, fingerprint};
+use super::late::LateSends;
 use crate::line::Line;
-
-/// A message that was sent.
-pub struct Envelope {
-    /// Its number; later messages have greater ones.
-    pub id: u64,
-    /// The sender; `None` for an initial message.
-    pub from: Option<Loc>,
-    pub to: Loc,
-    pub message: Message,
-    /// The incarnation of the sender. A node that loses its state also loses its messages to
-    /// itself.
-    pub incarnation: u32,
-    /// The number of events that receive it.
-    pub receipts: Cell<u32>,
-    fingerprint: OnceCell<u64>,
-}
-
-impl Envelope {
-    pub fn new(
-        id: u64,
-        from: Option<Loc>,
-        to: Loc,
-        message: Message,
-        incarnation: u32,
-    ) -> Rc<Self> {
-        Rc::new(Self {
-            id,
-            from,
-            to,
-            message,
-            incarnation,
-            receipts: Cell::new(0),
-            fingerprint: OnceCell::new(),
-        })
-    }
-
-    /// A hash of its sender, its destination and its content.
-    pub fn fingerprint(&self) -> u64 {
-        *self.fingerprint.get_or_init(|| fingerprint(&(self.from, self.to, &self.message)))
-    }
-
-    /// Whether its sender is its destination.
-    pub fn is_local(&self) -> bool {
-        self.from == Some(self.to)
-    }
-
-    /// Whether both have the same content and the same destination.
-    pub fn is_like(&self, other: &Self) -> bool {
-        self.to == other.to && self.message == other.message
-    }
-}
 
 /// The cause of an event.
 #[derive(Clone)]
@@ -110,13 +61,6 @@ impl Snapshot {
     }
 }
 
-/// A hash that is the same in every execution of evc.
-pub fn fingerprint(value: &impl Hash) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    value.hash(&mut hasher);
-    hasher.finish()
-}
-
 /// The state of a node, with all that is needed to explain its next line.
 #[derive(Clone)]
 pub struct NodeState {
@@ -128,6 +72,8 @@ pub struct NodeState {
     pub shown: BTreeSet<(usize, Vec<usize>)>,
     /// The sends of its latest event that no line has matched yet.
     pub unlogged: Vec<Rc<Envelope>>,
+    /// The sends of earlier events that lines may still match.
+    pub late: LateSends,
     /// Its incarnation: the number of restarts in which it has lost its state.
     pub incarnation: u32,
     /// The actions that have faulted in this state. The node no longer offers them in this state.
@@ -139,7 +85,9 @@ impl Hash for NodeState {
         (self.before.fingerprint(), self.after.fingerprint(), self.incarnation, &self.faulted)
             .hash(hasher);
         (&self.shown, self.unlogged.len()).hash(hasher);
-        self.unlogged.iter().for_each(|sent| sent.fingerprint().hash(hasher));
+        for sent in self.unlogged.iter().chain(&self.late.waiting) {
+            sent.fingerprint().hash(hasher);
+        }
     }
 }
 

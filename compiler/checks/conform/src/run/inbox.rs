@@ -6,7 +6,7 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_runtime::Value;
 
-use super::entry::{Envelope, fingerprint};
+use super::envelope::{Envelope, fingerprint};
 use crate::line::MessagePattern;
 
 /// The messages in flight to one node.

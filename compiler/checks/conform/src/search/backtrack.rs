@@ -17,7 +17,8 @@ use super::undone::UndoneSends;
 use super::{Progress, Queue, Search};
 use crate::line::{Line, Statement};
 use crate::refusal::{Certainty, Refusal};
-use crate::run::entry::{Entry, Envelope, fingerprint};
+use crate::run::entry::Entry;
+use crate::run::envelope::{Envelope, fingerprint};
 
 /// A decision about the first line of a node.
 struct Choice {

@@ -20,7 +20,8 @@ use crate::candidates::{all_inputs, candidates, senders};
 use crate::line::{Line, MessagePattern, Statement};
 use crate::model::Kind;
 use crate::run::Run;
-use crate::run::entry::{Entry, Envelope, Trigger, fingerprint};
+use crate::run::entry::{Entry, Trigger};
+use crate::run::envelope::{Envelope, fingerprint};
 
 /// The greatest edit distance.
 const DISTANCE_MAX: u32 = 12;

@@ -16,7 +16,8 @@ use crate::candidates::{all_inputs, matches_state};
 use crate::line::Line;
 use crate::model::Kind;
 use crate::run::Run;
-use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
+use crate::run::entry::{Entry, NodeState, Trigger};
+use crate::run::envelope::Envelope;
 
 /// The number of guessed inputs that are considered.
 const GUESSES_MAX: usize = 30;

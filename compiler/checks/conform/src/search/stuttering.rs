@@ -13,7 +13,8 @@ use crate::line::MessagePattern;
 use crate::model::Kind;
 use crate::pattern::Pattern;
 use crate::run::Run;
-use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
+use crate::run::entry::{Entry, NodeState, Trigger};
+use crate::run::envelope::Envelope;
 
 /// A send by a stuttering action that can be inserted into a history.
 pub struct StutteringSend {

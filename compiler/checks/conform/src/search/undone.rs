@@ -12,7 +12,7 @@ use evc_runtime::{Loc, Value};
 use crate::line::MessagePattern;
 use crate::model::Kind;
 use crate::pattern::Pattern;
-use crate::run::entry::{Envelope, fingerprint};
+use crate::run::envelope::{Envelope, fingerprint};
 
 /// The messages of undone sends, without duplicates.
 #[derive(Default)]

@@ -8,7 +8,7 @@ use evc_runtime::{Header, Loc, Schema, Value};
 use serde_json::{Value as Json, json};
 
 use super::compile;
-use crate::drive::{Driver, Environment, Outcome};
+use crate::drive::{Coverage, Driver, Environment, Outcome};
 use crate::{Model, Setting};
 
 /// The ways in which the program may behave.
@@ -91,7 +91,8 @@ fn difference(behaviour: Behaviour) -> Option<Vec<String>> {
             .answer(&serde_json::from_str(question).expect("it is JSON"), behaviour)
             .to_string())
     };
-    let mut driver = Driver { model: &model, node: p, parameters: &[], tick_ms: 50, ask };
+    let coverage = Coverage::default();
+    let mut driver = Driver { model: &model, node: p, parameters: &[], tick_ms: 50, ask, coverage };
     (0..20).find_map(|seed| match driver.run(&environment, seed, 40).expect("it answers") {
         Outcome::Followed { .. } => None,
         Outcome::Differed(difference) => {

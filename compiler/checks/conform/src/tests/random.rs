@@ -281,3 +281,46 @@ fn logs_of_simulated_runs_are_explained_and_changed_ones_only_by_other_runs() {
     assert!(counts["changed and refused"] * 5 >= all, "{counts:?}");
     assert!(counts["explained with gaps"] * 10 >= all * 9, "{counts:?}");
 }
+
+/// The same log, in which each send has a line of its own, at a random later place of its node. No
+/// send waits across a restart.
+fn with_late_sends(log: &[Json], rng: &mut Rng) -> Vec<Json> {
+    let mut late_log = Vec::new();
+    for lines in by_node(log) {
+        let mut waiting: Vec<Json> = Vec::new();
+        for mut line in lines {
+            if line.get("restarts").is_some() {
+                late_log.append(&mut waiting);
+            }
+            let sends = line.as_object_mut().unwrap().remove("sends");
+            for send in sends.iter().flat_map(|sends| sends.as_array().unwrap()) {
+                waiting.push(json!({"node": line["node"], "sends": [send]}));
+            }
+            // The line of a boot has only sends.
+            if line.as_object().unwrap().len() > 1 {
+                late_log.push(line);
+            }
+            while !waiting.is_empty() && rng.below(2) == 0 {
+                late_log.push(waiting.remove(rng.below(waiting.len() as u64) as usize));
+            }
+        }
+        late_log.append(&mut waiting);
+    }
+    late_log
+}
+
+#[test]
+fn logs_with_late_sends_are_explained_if_the_model_allows_them() {
+    let mut refused_without_key = 0;
+    for (seed, mut case) in cases() {
+        let late_log = with_late_sends(&case.log, &mut Rng::new(seed));
+        let files = std::slice::from_ref(&late_log);
+        refused_without_key += usize::from(case.explain(files, false).is_err());
+        let kinds: Vec<_> = case.model.kinds().collect();
+        case.model.allow_late_sends(&kinds);
+        let explained = case.explain(files, false);
+        let has_all_lines = explained.as_ref().is_ok_and(|trace| has_lines(trace, &case.log));
+        assert!(has_all_lines, "{seed}: {:?} {late_log:?}", explained.err());
+    }
+    assert!(refused_without_key >= 5, "only {refused_without_key} logs need the key");
+}

@@ -1,16 +1,20 @@
 //! A program that answers lines on its standard input with lines on its standard output.
 
 use std::ffi::OsString;
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel, sync_channel};
 use std::time::Duration;
 
 use crate::failure::{Outcome, environment};
+use crate::interruption;
 
-/// A running program. It is killed when this is dropped.
+/// How often the wait for an answer looks whether the user has interrupted evc.
+const GLANCE: Duration = Duration::from_millis(100);
+
+/// A running program. If evc has started it, it is killed when this is dropped.
 pub struct Program {
-    child: Child,
+    child: Option<Child>,
     questions: Sender<String>,
     answers: Receiver<io::Result<Vec<u8>>>,
     timeout: Duration,
@@ -20,12 +24,32 @@ impl Program {
     /// Starts a program with its arguments.
     pub fn start(command: &[OsString], timeout: Duration) -> Outcome<Self> {
         let (name, arguments) = command.split_first().expect("the command line names a program");
-        let child =
-            Command::new(name).args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
-        let mut child = child
+        let mut command = Command::new(name);
+        command.args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
+        // With a group of its own, the program can be killed together with its children, such as
+        // that of `go run`. A terminal then sends Ctrl-C only to evc.
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(&mut command, 0);
+        interruption::listen();
+        let mut child = command
+            .spawn()
             .map_err(|error| environment(format!("cannot start `{}`: {error}", name.display())))?;
-        let mut input = child.stdin.take().expect("its input is a pipe");
+        let input = child.stdin.take().expect("its input is a pipe");
         let output = child.stdout.take().expect("its output is a pipe");
+        Ok(Self::connect(Some(child), input, output, timeout))
+    }
+
+    /// The program that has started evc, and reads and writes its standard streams.
+    pub fn caller(timeout: Duration) -> Self {
+        Self::connect(None, io::stdout(), io::stdin(), timeout)
+    }
+
+    fn connect(
+        child: Option<Child>,
+        mut input: impl Write + Send + 'static,
+        output: impl Read + Send + 'static,
+        timeout: Duration,
+    ) -> Self {
         let (questions, asked) = channel::<String>();
         let (answered, answers) = sync_channel(1);
         // If the program stops reading, the caller sees only that it does not answer.
@@ -35,31 +59,44 @@ impl Program {
         std::thread::spawn(move || {
             BufReader::new(output).split(b'\n').try_for_each(|line| answered.send(line))
         });
-        Ok(Self { child, questions, answers, timeout })
+        Self { child, questions, answers, timeout }
     }
 
     /// The answer to a question, or why there is none.
     pub fn ask(&mut self, question: &str) -> Result<String, String> {
         // If its input is closed, its output tells why.
         let _ = self.questions.send(format!("{question}\n"));
-        match self.answers.recv_timeout(self.timeout) {
-            Ok(Ok(line)) => Ok(String::from_utf8_lossy(&line).into_owned()),
-            Ok(Err(error)) => Err(format!("its output cannot be read: {error}")),
-            Err(RecvTimeoutError::Disconnected) => {
-                Err("it has ended, or closed its output".to_owned())
+        let mut time_left = self.timeout;
+        while !interruption::is_asked() {
+            match self.answers.recv_timeout(time_left.min(GLANCE)) {
+                Ok(Ok(line)) => return Ok(String::from_utf8_lossy(&line).into_owned()),
+                Ok(Err(error)) => return Err(format!("its output cannot be read: {error}")),
+                Err(RecvTimeoutError::Disconnected) => {
+                    return Err("it has ended, or closed its output".to_owned());
+                }
+                Err(RecvTimeoutError::Timeout) if time_left > GLANCE => time_left -= GLANCE,
+                Err(RecvTimeoutError::Timeout) => {
+                    let seconds = self.timeout.as_secs();
+                    return Err(format!(
+                        "it has written no line for {seconds} s, or has not flushed it"
+                    ));
+                }
             }
-            Err(RecvTimeoutError::Timeout) => Err(format!(
-                "it has written no line for {} s, or has not flushed it",
-                self.timeout.as_secs()
-            )),
         }
+        Err("evc was interrupted".to_owned())
     }
 }
 
 impl Drop for Program {
     fn drop(&mut self) {
-        // Both fail only if it has ended already.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
+        let Some(child) = &mut self.child else { return };
+        // These calls fail only if the processes have ended already.
+        #[cfg(unix)]
+        let _ = nix::sys::signal::killpg(
+            nix::unistd::Pid::from_raw(child.id().cast_signed()),
+            nix::sys::signal::Signal::SIGKILL,
+        );
+        let _ = child.kill();
+        let _ = child.wait();
     }
 }

@@ -1,0 +1,158 @@
+//! The ways in which a test of a program fails: a wrong answer, a malformed one, or none.
+
+use evc_chart::sequence::Chart;
+use evc_conform::Origin;
+use evc_conform::drive::{Exchange, ProtocolError};
+use evc_deployment::contrast::shortened;
+
+use crate::answer::Answer;
+use crate::conform::subject::{self, Replay, Subject};
+use crate::error::Error;
+use crate::left_out::{LeftOut, Omission, OmissionKind};
+use crate::style::Style;
+
+/// The greatest width of a malformed answer in an error.
+const MALFORMED_COLUMNS_MAX: usize = 500;
+
+/// Where the steps of a run come from.
+#[derive(Clone, Copy)]
+pub(super) enum Schedule {
+    Random { seed: u64 },
+    Search,
+}
+
+/// A shortest or shrunk run whose last answer has no explanation.
+pub struct Difference {
+    /// The run up to that answer.
+    pub run: Replay,
+    /// The chart of the run without marks.
+    chart: Chart,
+    name: String,
+    schedule: Schedule,
+    transcript: Vec<Exchange>,
+    /// The words that name the answer.
+    place: String,
+    answer: Answer,
+    reason: String,
+}
+
+/// Returns the word that stands for an answer in JSON.
+pub(super) fn verdict(answer: Answer) -> &'static str {
+    match answer {
+        Answer::Yes => "followed",
+        Answer::Unknown => "incomplete",
+        Answer::No => "refused",
+    }
+}
+
+/// Returns the error for a program that has broken the protocol of questions and answers.
+pub(super) fn broken(broken: ProtocolError, schedule: Schedule) -> Error {
+    let run = match schedule {
+        Schedule::Random { seed } => format!("with the seed {seed}, "),
+        Schedule::Search => String::new(),
+    };
+    match broken {
+        ProtocolError::Silent { question, reason } => {
+            Error::environment(format!("{run}the program does not answer {question}: {reason}"))
+        }
+        ProtocolError::Malformed(Exchange { question, answer }, reason) => {
+            let answer = shortened(&answer, MALFORMED_COLUMNS_MAX);
+            let message = format!(
+                "{run}an answer is invalid: {reason}\n  question  {question}\n  answer    {answer}"
+            );
+            Error::input(message).help(
+                r#"an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error"#,
+            )
+        }
+    }
+}
+
+impl Difference {
+    pub(super) fn new(
+        evc_conform::drive::Difference { transcript, refusal, .. }: &evc_conform::drive::Difference,
+        schedule: Schedule,
+        subject: &Subject,
+        keeps_states: bool,
+    ) -> Self {
+        let name_of = |origin: Origin| format!("answer {}", origin.number);
+        let place = name_of(refusal.origin());
+        let run = subject.replay(&refusal.explanation(), keeps_states, evc_conform::Places::Needed);
+        Self {
+            chart: run.chart(),
+            run: run.refused(refusal, &place),
+            name: subject.deployment.name(),
+            schedule,
+            transcript: transcript.clone(),
+            place,
+            answer: subject::answer(refusal),
+            reason: refusal.report(&subject.model, "the program", &name_of),
+        }
+    }
+
+    pub(super) fn answer(&self) -> Answer {
+        self.answer
+    }
+
+    /// Returns the seed that repeats the run, if it is a random one.
+    pub(super) fn seed(&self) -> Option<u64> {
+        match self.schedule {
+            Schedule::Random { seed } => Some(seed),
+            Schedule::Search => None,
+        }
+    }
+
+    /// Returns the comparison of the answer with the specification.
+    pub(super) fn reason(&self) -> &str {
+        self.reason.trim_end()
+    }
+
+    /// Names the runs that were not made, if it is not certain that the program differs.
+    pub(super) fn left_out(&self) -> LeftOut {
+        let mut left_out = LeftOut::default();
+        if self.answer == Answer::Unknown {
+            let reason = format!("evc has found no run that explains {}", self.place);
+            left_out.add(Omission::described(OmissionKind::Run, "the remaining runs", reason));
+        }
+        left_out
+    }
+
+    /// Returns the line that names the answer, and says what is wrong with it.
+    pub(super) fn summary(&self) -> String {
+        format!("{}: {}", self.place, self.finding())
+    }
+
+    /// Says that no run explains the last answer, and whether that is certain.
+    fn finding(&self) -> String {
+        let name = &self.name;
+        match self.schedule {
+            _ if self.answer == Answer::Unknown => {
+                format!("found no run of `{name}` that explains it")
+            }
+            Schedule::Random { .. } => format!("no run of `{name}` explains it"),
+            // A history may join two runs that meet in one state, so it need not be a run.
+            Schedule::Search => format!("the program differs from its stand-in in `{name}`"),
+        }
+    }
+
+    pub(super) fn text(&self, style: &Style) -> String {
+        let Self { place, reason, .. } = self;
+        let mut text = match self.schedule {
+            Schedule::Random { .. } => style.draw(&self.chart) + "\n",
+            // Only one node has events, and the questions show them.
+            Schedule::Search => String::new(),
+        };
+        for (Exchange { question, answer }, number) in self.transcript.iter().zip(1..) {
+            text += &format!("{number:3}  asked     {question}\n     answered  {answer}\n");
+        }
+        let bad = style.palette.bad;
+        text += &format!("\n{place}: {bad}{}{bad:#}\n{reason}", self.finding());
+        text + &match self.schedule {
+            Schedule::Random { seed } => {
+                format!(
+                    "no step of this run can be left out; `--seed {seed} --runs 1` repeats it\n"
+                )
+            }
+            Schedule::Search => "the program has followed all shorter histories\n".to_owned(),
+        }
+    }
+}
