@@ -3,7 +3,9 @@
 pub mod calls;
 pub mod client;
 pub mod companion;
+pub mod drive;
 pub mod embedded;
 pub mod gateway;
 pub mod inputs;
 pub(crate) mod types;
+mod value;

@@ -54,7 +54,7 @@
 //! | `journal` | the log of events, takeovers, and the exclusion of a node with a stale folder |
 //! | `versions` | the versions that a node works with, and the translation of their messages |
 //! | `signing` | signatures, which are verified only if their message has an effect |
-//! | `clients` | all kinds of clients, requests with replies, and what clients must not send |
+//! | `clients` | all kinds of clients, calls with replies, what they must not send, their tests |
 //! | `report` | outputs, logs, traces, metrics and states, none of which blocks a node |
 //! | `cluster` | starts, stops and signals |
 //! | `erased` | the types with which the node is compiled once for all specifications |
@@ -91,6 +91,7 @@ pub use evc_runtime as runtime;
 pub use clients::calls;
 pub use clients::client;
 pub use clients::companion;
+pub use clients::drive;
 pub use clients::embedded;
 pub use clients::gateway;
 pub use clients::inputs;
@@ -127,6 +128,7 @@ pub use companion::Companion;
 pub use config::{Config, ConfigError};
 pub use counters::{Counters, Counters as Tally};
 pub use directory::{Directory, DirectoryError};
+pub use drive::{Drive, DriveError};
 pub use embedded::EmbeddedClient;
 pub use evc_config::node as config;
 #[doc(hidden)]

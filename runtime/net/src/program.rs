@@ -51,7 +51,8 @@ impl<Params> WithoutConstructors for Params {}
 /// evc_net::program!(Ring, "leader-ring", spec);
 /// ```
 ///
-/// The type is private unless a visibility precedes its name, as in `pub Ring`.
+/// The type and its field `params` are private unless a visibility precedes the name, as in
+/// `pub Ring`.
 ///
 /// Rust types for the type parameters of the specification follow the module, in the order of their
 /// declarations:
@@ -97,7 +98,8 @@ macro_rules! program {
     ) => {
         /// The specification with the parameters of a configuration.
         $vis struct $Name {
-            params: $crate::runtime::Fixed<$Params>,
+            /// The values of the parameters.
+            $vis params: $crate::runtime::Fixed<$Params>,
             messages: $Messages,
         }
 

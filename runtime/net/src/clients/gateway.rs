@@ -4,7 +4,7 @@
 //! does the work" defines its protocol. It has no authentication, so it listens only on loopback
 //! addresses, and it closes a connection that does not begin like JSON, as those of browsers do.
 //!
-//! Reading order: `options` says which gateways run; `lines`, `request` and `value` turn bytes
+//! Reading order: `options` says which gateways run; `lines` and `request` turn bytes
 //! into messages, and `reply` writes lines; `backlog` holds the messages of nodes; `session` serves
 //! one connection, and `server` all of them.
 
@@ -17,7 +17,6 @@ mod server;
 mod session;
 #[cfg(test)]
 mod tests;
-mod value;
 
 pub use options::{GatewayError, Gateways};
 pub(crate) use server::Server;

@@ -10,8 +10,8 @@ use evc_runtime::wire::Reader;
 use evc_runtime::{Header, Loc, Schema};
 
 use super::lines::{LINE_BYTES_MAX, Line};
-use super::value::{self, Mismatch, describe, location, shortened, unknown_name};
 use crate::clients::types::{Message, Types};
+use crate::clients::value::{self, Mismatch, Source, describe, location, shortened, unknown_name};
 use crate::config::Config;
 
 /// The request in a line.
@@ -67,7 +67,7 @@ impl<S: Schema> Parser<S> {
 
     fn message(&self, declared: &Message, json: &Json) -> Result<S::Msg, String> {
         let Message { header, ty, text } = declared;
-        let body = value::Reader::new(&self.types, &self.locations).read(json, ty);
+        let body = value::Reader::new(&self.types, Source::Client(&self.locations)).read(json, ty);
         let body = body.map_err(|at| format!("{} ({header} : {text})", reason("value", &at)))?;
         let msg = self.schema.message(header, &body).map_err(|error| format!("value: {error}"))?;
         if self.schema.is_action(&msg) || header.is_restarted() {

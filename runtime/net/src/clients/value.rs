@@ -48,14 +48,23 @@ impl Mismatch {
 #[derive(Clone, Copy)]
 pub(super) struct Reader<'a> {
     types: &'a Types,
-    /// The locations of the configuration. No others are created for a client.
-    locations: &'a [Loc],
+    source: Source<'a>,
     depth: u32,
 }
 
+/// Who has written the JSON.
+#[derive(Clone, Copy)]
+pub(super) enum Source<'a> {
+    /// A client. It may name only these locations, so that no others are created for it.
+    Client(&'a [Loc]),
+    /// evc, for a stand-in. Its specification has other locations, and types of its own for the
+    /// type parameters. The function reads the value of the type parameter with a name.
+    StandIn(&'a dyn Fn(&str, &Json) -> Option<Value>),
+}
+
 impl<'a> Reader<'a> {
-    pub fn new(types: &'a Types, locations: &'a [Loc]) -> Self {
-        Self { types, locations, depth: 0 }
+    pub fn new(types: &'a Types, source: Source<'a>) -> Self {
+        Self { types, source, depth: 0 }
     }
 
     /// The value of a type that a JSON value denotes.
@@ -93,9 +102,12 @@ impl<'a> Reader<'a> {
             "String" => expect(string.map(|text| Value::Str(text.into())), "a string"),
             "Tok" => expect(string.map(|text| Value::Tok(Tok::new(text))), "a token as a string"),
             "Digest" => expect(string.and_then(digest), "a string of 64 hexadecimal digits"),
-            "Loc" => location(json, self.locations, ("location", "locations")).map(Value::Loc),
+            "Loc" => self.location(json).map(Value::Loc),
             _ => match (self.types.data.get(name), self.types.parameters.get(name)) {
                 (Some(constructors), _) => self.data(json, constructors),
+                (None, _) if let Source::StandIn(read_parameter) = self.source => {
+                    expect(read_parameter(name, json), "a value for the Rust type of a parameter")
+                }
                 (None, _)
                     if self.types.has_rust_types
                         && let Some(value) = payload(json) =>
@@ -109,6 +121,15 @@ impl<'a> Reader<'a> {
                      or is written as {{\"bytes\":\"…\"}} or {{\"json\":\"…\"}} for `Bytes` or `Encoded`"
                 ))),
             },
+        }
+    }
+
+    fn location(self, json: &Json) -> Result<Loc, Mismatch> {
+        match self.source {
+            Source::Client(known) => location(json, known, ("location", "locations")),
+            Source::StandIn(_) => {
+                json.as_str().map(Loc::new).ok_or_else(|| Mismatch::expected("a location", json))
+            }
         }
     }
 
@@ -162,7 +183,7 @@ impl<'a> Reader<'a> {
         else {
             return Err(Mismatch::expected("an object with `signer` and `content`", json));
         };
-        let signer = location(signer, self.locations, ("location", "locations"));
+        let signer = self.location(signer);
         let signer = signer.map_err(|mismatch| mismatch.in_member("signer"))?;
         let content = self.read(content, ty).map_err(|mismatch| mismatch.in_member("content"))?;
         Ok(Value::Signed(Signed::new(signer, content)))
