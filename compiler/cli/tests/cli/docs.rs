@@ -35,6 +35,7 @@ evc_tests::test_each! {
     conform,
     #[ignore = "slow"]
     contracts,
+    database,
     declarations,
     deployment,
     examples,

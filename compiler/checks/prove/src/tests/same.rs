@@ -198,6 +198,8 @@ fn the_specifications_of_the_repository() {
         examples/ring-automaton/ring.evml: equal
         examples/sequence-paxos/sequence-paxos.evml: equal
         examples/shop/shop.evml: equal
+        examples/sqlite/model.evml: equal
+        examples/sqlite/table.evml: equal
         examples/two-thirds/two-thirds.evml: equal
         examples/word-count/dispatch.evml: equal
         tests/specs/abd.evml: equal

@@ -73,6 +73,7 @@ const EXAMPLES: &[Example] = &[
     medium("jobs/jobs", "full"),
     medium("kv/kv", "full"),
     medium("kv/lifetimes", "lifetimes-full"),
+    medium("sqlite/model", "model-full"),
     medium("leader-ring/leader-ring", "full"),
     medium("lease/caches", "full"),
     Example { checks: &["served"], ..large("paxos/batching", "batching-full") },
