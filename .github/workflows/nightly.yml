@@ -18,7 +18,7 @@ jobs:
           - run long
           - campaign interpreter rust
           - campaign kv raft kills
-          - campaign log restarts
+          - campaign log restarts history
           - campaign verdicts runs deadlines claims logs
           - campaign proofs
           - campaign compiled

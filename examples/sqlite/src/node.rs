@@ -8,7 +8,8 @@ use evc_runtime::Loc;
 use crate::messages::{Fallible, Messages, Table};
 use crate::store::{Store, handle};
 
-/// Runs a node until a signal stops it. Its state and its file `NAME.sqlite` are in `folder`.
+/// Runs a node until a signal stops it. Its state, all its events and its file `NAME.sqlite` are in
+/// `folder`.
 ///
 /// # Errors
 /// If the node cannot start, or its database fails.
@@ -16,7 +17,7 @@ pub async fn serve(config: &Config, name: &str, folder: &Path) -> Fallible {
     let table = Table::new(config.values(Table::PARAMETERS)?)?;
     let node = config.named(name)?.loc;
     let builder = Cluster::builder(config, table.schema()).node(node, table.at(node)?);
-    let mut cluster = builder.data(folder.to_path_buf()).bind().await?;
+    let mut cluster = builder.data(folder.to_path_buf()).history(true).bind().await?;
     if node == table.params.controller {
         return Ok(cluster.run_until_signal(config).await?);
     }

@@ -13,7 +13,7 @@ const PATIENCE: Duration = Duration::from_millis(500);
 /// The pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// A guest of the cluster.
+/// The external location `user`. Only one program at a time can be that location.
 pub struct User {
     calls: Calls<Messages>,
     table: Table,
@@ -26,7 +26,7 @@ impl User {
     /// If the configuration does not fit the specification.
     pub async fn connect(config: &Config) -> Fallible<Self> {
         let table = Table::new(config.values(Table::PARAMETERS)?)?;
-        let name = Loc::new(&format!("user-{}", std::process::id()));
+        let name = config.named("user")?.loc;
         let client = EmbeddedClient::connect(config, name, table.schema()).await?;
         let limits = Limits { time: PATIENCE, ..Limits::default() };
         let calls = client.into_calls(limits, |msg| match msg {

@@ -12,7 +12,7 @@ use sqlite_table::store::Store;
 use sqlite_table::user::User;
 
 const NODES: [&str; 3] = ["ctl", "a", "b"];
-const MOVES: usize = 6;
+const MOVES: usize = 10;
 const ROWS_FOR_MOVE: usize = 5;
 
 /// The time after which the test takes the cluster for stuck.
@@ -24,7 +24,7 @@ fn start(name: &str, folder: &Path) -> Fallible<Server> {
     Ok(Server::start(name, &command, folder)?)
 }
 
-/// Moves the table back and forth while rows are written. One node is killed during each move.
+/// Moves the table back and forth while rows are written. One node ends during each move.
 async fn move_with_kills(folder: &Path) -> Fallible<BTreeSet<String>> {
     let mut servers: Vec<Server> =
         NODES.iter().map(|name| start(name, folder)).collect::<Fallible<_>>()?;
@@ -43,7 +43,12 @@ async fn move_with_kills(folder: &Path) -> Fallible<BTreeSet<String>> {
             // The kills fall into different phases of their moves.
             tokio::time::sleep(Duration::from_millis(4 * round as u64)).await;
             let server = servers.get_mut(round % NODES.len()).ok_or("there is no such node")?;
-            server.kill()?;
+            // A node that is stopped stores its state, and one that is killed does not.
+            if round < NODES.len() {
+                server.stop()?;
+            } else {
+                server.kill()?;
+            }
             *server = start(server.name(), folder)?;
             Ok(())
         };
@@ -66,5 +71,22 @@ async fn no_acknowledged_row_is_lost() -> Fallible {
     let rows: Rows = serde_json::from_value(file["rows"].clone())?;
     assert_eq!(rows.into_iter().map(|(key, _)| key).collect::<BTreeSet<_>>(), acknowledged);
     assert_eq!(file["epoch"], MOVES);
+
+    // The folders have the whole run, on which evc judges the invariant.
+    let specification = concat!(env!("CARGO_MANIFEST_DIR"), "/table.evml");
+    let log = ["log", "data", specification, "--config", "table.toml", "--trace", "run.jsonl"];
+    assert!(output_of_evc(&log, folder.path())?.contains("the state after"));
+    let replay = ["sim", specification, "--config", "table.toml", "--replay", "run.jsonl"];
+    let report = output_of_evc(&replay, folder.path())?;
+    assert!(report.contains("invariant one_holder: held"), "{report}");
     Ok(())
+}
+
+/// Runs the evc of this repository in a folder, and returns its output.
+fn output_of_evc(arguments: &[&str], folder: &Path) -> Fallible<String> {
+    let name = format!("evc{}", std::env::consts::EXE_SUFFIX);
+    let evc = Path::new(env!("CARGO_BIN_EXE_table")).with_file_name(name);
+    let ended = Command::new(evc).args(arguments).current_dir(folder).output()?;
+    assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+    Ok(String::from_utf8(ended.stdout)?)
 }

@@ -314,6 +314,7 @@ struct Request {
     metrics: Option<String>,
     trace: Option<PathBuf>,
     data: Option<PathBuf>,
+    keeps_history: bool,
     /// The values of `--gateway`.
     gateways: Vec<String>,
     inspect: Option<String>,
@@ -366,6 +367,7 @@ fn parse(
     let mut metrics = None;
     let mut trace = None;
     let mut data = None;
+    let mut keeps_history = false;
     let mut gateways = Vec::new();
     let mut inspect = None;
     let mut only_inputs = false;
@@ -387,6 +389,7 @@ fn parse(
             Long("log-time") => log.time = true,
             Long("trace") => trace = Some(PathBuf::from(parser.value()?)),
             Long("data") => data = Some(PathBuf::from(parser.value()?)),
+            Long("history") => keeps_history = true,
             Long("metrics") => metrics = Some(parser.value()?.string()?),
             Long("gateway") => gateways.push(parser.value()?.string()?),
             Long("inspect") => inspect = Some(parser.value()?.string()?),
@@ -417,6 +420,9 @@ fn parse(
             Err("`--stepped` runs no nodes: leave out `--node` and `--until`".into())
         };
     }
+    if keeps_history && data.is_none() {
+        return Err("`--history` needs `--data DIR`".into());
+    }
     Ok(Command::Run(Box::new(Request {
         config,
         nodes,
@@ -427,6 +433,7 @@ fn parse(
         metrics,
         trace,
         data,
+        keeps_history,
         gateways,
         inspect,
         only_inputs,
@@ -506,6 +513,7 @@ fn serve(
         .metrics(request.metrics.clone())
         .trace(request.trace.clone())
         .data(request.data.clone())
+        .history(request.keeps_history)
         .predecessor(predecessor)
         .gateways(gateways);
     Ok(builder.run()?)
@@ -530,6 +538,7 @@ fn help(name: &str, default_config: Option<&str>) -> String {
          --listen ADDR    listen here, not at the address of the configuration; for one node
       \
          --data DIR       keep the state of the nodes in this folder, and restore it\n      \
+         --history        keep all events in that folder, for `evc log --trace`\n      \
          --gateway [NAME=]ADDR\n                       \
          act as this external location for programs that speak JSON lines\n                       \
          at a loopback address; repeatable\n      \

@@ -8,6 +8,7 @@
 //! | `state-N` | one frame, which replaces all frames before the number N |
 //! | `watermark` | frame 0 with the number of the newest log, and an empty frame 1 |
 //! | the [name](crate::Note::name) of a note | that note in the frame 0 |
+//! | `history` | nothing; while it exists, the logs that a state replaces are not removed |
 //! | `reserve` | pseudo-random bytes, which are given up when the disk is full |
 //! | `lock` | nothing; locked by the program that uses the folder |
 //!

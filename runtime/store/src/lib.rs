@@ -21,6 +21,7 @@ pub mod disk;
 mod folder;
 pub mod format;
 pub mod fs;
+mod history;
 mod note;
 mod problems;
 mod reading;
@@ -30,7 +31,8 @@ mod watermark;
 
 pub use cause::Cause;
 pub use disk::Disk;
+pub use history::keep_history;
 pub use note::Note;
 pub use problems::{Notice, StoreError};
-pub use reading::{Kept, Log, read};
+pub use reading::{History, Kept, Log, read, read_history};
 pub use store::{BatchWriter, Notes, Placed, States, Store, Untouched};

@@ -61,12 +61,35 @@ pub struct Kept {
 /// # Errors
 /// If something is damaged or missing, or the system refuses something.
 pub fn read(files: &Disk) -> Result<Kept, StoreError> {
+    Ok(read_until_stable(files, Extent::SinceState)?.kept)
+}
+
+/// All logs of a folder, with its newest state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct History {
+    /// The contents of the folder. Its logs begin with the very first one.
+    pub kept: Kept,
+    /// How many of these logs the state comprises.
+    pub logs_before_state: usize,
+}
+
+/// Like [`read`], also with the logs that a folder has [kept](crate::keep_history).
+///
+/// # Errors
+/// As [`read`]. A log that is missing because it was not kept is an error, too.
+pub fn read_history(files: &Disk) -> Result<History, StoreError> {
+    let Reading { kept, logs_before_state, .. } = read_until_stable(files, Extent::Whole)?;
+    Ok(History { kept, logs_before_state })
+}
+
+fn read_until_stable(files: &Disk, extent: Extent) -> Result<Reading, StoreError> {
     let mut before = None;
     loop {
-        let found = Reading::of(files).map(|reading| reading.kept);
+        let found = Reading::of(files, extent);
         let problem = match &found {
-            Ok(kept) if kept.notices.is_empty() => return found,
-            Ok(kept) => format!("{:?}", kept.notices),
+            Ok(reading) if reading.kept.notices.is_empty() => return found,
+            Ok(reading) => format!("{:?}", reading.kept.notices),
             Err(error) => error.to_string(),
         };
         if before.as_ref() == Some(&problem) {
@@ -74,6 +97,13 @@ pub fn read(files: &Disk) -> Result<Kept, StoreError> {
         }
         before = Some(problem);
     }
+}
+
+/// Which logs are read.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Extent {
+    SinceState,
+    Whole,
 }
 
 /// The contents of a folder.
@@ -86,27 +116,31 @@ pub(crate) struct Reading {
     pub next: u64,
     /// The watermark; folders of the versions 1 to 4 have none.
     pub watermark: Option<Watermark>,
+    /// How many of the logs the state comprises.
+    logs_before_state: usize,
     /// The newest version of the format among the files.
     version: u8,
 }
 
 impl Reading {
-    pub fn of(files: &Disk) -> Result<Self, StoreError> {
+    pub fn of(files: &Disk, extent: Extent) -> Result<Self, StoreError> {
         let mut found = Self {
             kept: Kept::default(),
             last: None,
             unsynced: Vec::new(),
             next: 0,
             watermark: None,
+            logs_before_state: 0,
             version: 0,
         };
         // The watermark comes first, because another program may make the log longer.
         found.watermark = found.watermark(files)?;
         let names = files.names().map_err(system("read", files.path("")))?;
         let newest = numbers(&names, "state-").last().copied();
-        let first = newest.unwrap_or(0);
+        let first = newest.filter(|_| extent == Extent::SinceState).unwrap_or(0);
         let mut logs = numbers(&names, "log-");
         logs.retain(|number| *number >= first);
+        found.logs_before_state = logs.partition_point(|number| Some(*number) < newest);
         found.next = first;
         if let Some(number) = newest {
             found.kept.state = Some(found.single(files, &state(number), number)?);

@@ -7,9 +7,10 @@ use crate::disk::Disk;
 use crate::folder::{Folder, NEW};
 use crate::format::{self, CONTENT_BYTES_MAX};
 use crate::fs::Geometry;
+use crate::history;
 use crate::note::Note;
 use crate::problems::{Notice, StoreError, system};
-use crate::reading::{Kept, Reading, log, numbers, state};
+use crate::reading::{Extent, Kept, Reading, log, numbers, state};
 use crate::watermark::{self, Watermark};
 
 /// A folder to which batches are appended. The store gives each batch its place, and a
@@ -67,7 +68,8 @@ impl Untouched {
     /// # Errors
     /// If something is damaged or missing, or the system refuses something.
     pub fn read(files: Disk) -> Result<(Self, Kept), StoreError> {
-        let Reading { kept, last, unsynced, next, watermark, .. } = Reading::of(&files)?;
+        let Reading { kept, last, unsynced, next, watermark, .. } =
+            Reading::of(&files, Extent::SinceState)?;
         // A new folder gets a new run, so a watermark that a crash has left there is void.
         let has_watermark = watermark.is_some() && kept.run.is_some();
         Ok((Self { files, run: kept.run, last, unsynced, next, has_watermark }, kept))
@@ -327,7 +329,9 @@ impl States {
     pub fn keep(&mut self, number: u64, content: &[u8]) -> Result<(), StoreError> {
         self.0.place(&state(number), number, content)?;
         let names = self.0.names()?;
-        let logs = numbers(&names, "log-").into_iter().filter(|log| *log < number).map(log);
+        let keeps_history = names.iter().any(|name| name == history::MARKER);
+        let is_dropped = |log: &u64| *log < number && !keeps_history;
+        let logs = numbers(&names, "log-").into_iter().filter(is_dropped).map(log);
         let states = numbers(&names, "state-").into_iter().filter(|state| *state < number);
         for name in states.map(state).chain(logs) {
             self.0.remove(&name)?;

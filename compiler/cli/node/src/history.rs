@@ -22,6 +22,15 @@ pub fn replay(
     history::replay(folder, honest(node), on_event)
 }
 
+/// Calls [`history::replay_from_start`].
+pub fn replay_from_start(
+    folder: &Path,
+    node: Node<'_>,
+    on_event: &mut dyn FnMut(u64, Happened),
+) -> Result<(), DataError> {
+    history::replay_from_start(folder, honest(node), on_event)
+}
+
 /// The state variables of [`history::process`].
 pub fn state(folder: &Path, node: Node<'_>) -> Result<Vec<(String, Value)>, DataError> {
     Ok(history::process(folder, honest(node))?.state())

@@ -60,12 +60,14 @@ impl Nodes {
         config: &Config,
         schema: Messages,
         options: Options,
+        keeps_history: bool,
         predecessor: Predecessor,
         gateways: Gateways,
     ) -> Result<(), RunError> {
         let builder = Cluster::builder(config, schema)
             .nodes(self.nodes)
             .options(options)
+            .history(keeps_history)
             .predecessor(predecessor)
             .gateways(gateways);
         if self.liars.is_empty() { builder.run() } else { builder.liars(self.liars).run() }

@@ -3,6 +3,7 @@
 mod folders;
 mod listing;
 mod state;
+mod trace;
 
 use std::fs;
 use std::path::PathBuf;
@@ -18,7 +19,7 @@ use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 use crate::predecessor;
 use folders::{entries, folders};
-use listing::{Listing, Reader, can_be_repeated};
+use listing::{Listing, Reader, cannot_be_repeated};
 
 /// Check the data folder of nodes, and show what they have done
 #[derive(Debug, clap::Args)]
@@ -68,35 +69,41 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let old = arguments.from.as_ref().map(|old| OldVersion::load(&Disk, old)).transpose()?;
     let predecessor = deployment.as_ref().map(|session| predecessor::of(session, old));
     let predecessor = predecessor.transpose()?;
-    if arguments.from.is_some() || arguments.trace.is_some() {
-        nodes.iter().try_for_each(can_be_repeated)?;
-    }
     let folder = &arguments.folder;
     let reader = deployment.as_ref().map(|deployment| Reader {
         folder,
         deployment,
         old: predecessor.as_ref(),
     });
+    for contents in nodes.iter().filter(|contents| contents.rust_types.is_some()) {
+        let Some(reader) = &reader else { break };
+        let has_only_payloads = reader.program_of(contents)?.is_some();
+        if arguments.from.is_some() || arguments.trace.is_some() && !has_only_payloads {
+            return Err(cannot_be_repeated(contents));
+        }
+    }
     if let (Some(path), Some(reader)) = (&arguments.state, &reader) {
         return print(&state::states(&nodes, reader, path.as_deref())?);
     }
-    let Listing { text, trace, refusals } = Listing::of(&nodes, reader.as_ref())?;
+    let Listing { text, mut traces, refusals } = Listing::of(&nodes, reader.as_ref())?;
     if !refusals.is_empty() {
         print(&text)?;
         return Err(input(refusals.join("\n")));
     }
-    if let Some(path) = &arguments.trace {
-        if let Some(cut) = nodes.iter().find(|contents| contents.state.is_some()) {
-            let why = "a stored state has replaced its first events";
-            return Err(input(format!("`{}` has no complete trace: {why}", cut.at)));
-        }
+    if let (Some(path), Some(reader)) = (&arguments.trace, &reader) {
         if deployment.iter().any(|deployment| deployment.notices_restarts()) {
             let why = "a node with volatile state may lose events whose messages have arrived";
             return Err(input(format!("the folders have no complete trace: {why}")));
         }
+        for (contents, trace) in nodes.iter().zip(&mut traces) {
+            // The listing has repeated only the events since the state, and none with payloads.
+            if contents.state.is_some() || contents.rust_types.is_some() {
+                *trace = trace::trace_of_node(contents, reader)?;
+            }
+        }
         let failed =
             |error| environment(format!("cannot write the trace to `{}`: {error}", path.display()));
-        fs::write(path, trace).map_err(failed)?;
+        fs::write(path, traces.concat()).map_err(failed)?;
     }
     print(&text)
 }

@@ -11,9 +11,9 @@ use super::open::OpenNode;
 use super::{Cluster, Options, RunError, Setup};
 use crate::addresses::is_of_this_machine;
 use crate::clients::gateway::Gateways;
-use crate::config::{Config, Place};
+use crate::config::{Config, Place, file_name};
 use crate::directory::Directory;
-use crate::journal::Predecessor;
+use crate::journal::{DataError, Predecessor};
 use crate::report::observe::{Observer, Silent};
 
 /// The nodes to start in this program, and their settings; created by [`Cluster::builder`].
@@ -36,6 +36,7 @@ pub struct ClusterBuilder<'c, P: Process, S: Schema<Msg = P::Msg>> {
     schema: S,
     nodes: Vec<(Loc, Option<P>)>,
     options: Options,
+    keeps_history: bool,
     predecessor: Option<Predecessor>,
     gateways: Option<(Gateways, BindGateways<P, S>)>,
     liars: Option<Vec<Loc>>,
@@ -60,6 +61,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             schema,
             nodes: Vec::new(),
             options: Options::watched(Arc::new(Silent)),
+            keeps_history: false,
             predecessor: None,
             gateways: None,
             liars: None,
@@ -128,6 +130,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         self
     }
 
+    /// Keeps the logs that stored states replace, so that `evc log --trace` can give the whole run.
+    /// That needs a [data folder](Self::data). The folder of a node then keeps its logs also
+    /// without this setting, until its file `history` is removed.
+    pub fn history(self, keeps_history: bool) -> Self {
+        Self { keeps_history, ..self }
+    }
+
     /// Replaces the six settings that [`Options`] has, including those that earlier calls have set.
     pub fn options(self, options: Options) -> Self {
         Self { options, ..self }
@@ -161,12 +170,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
     /// of the settings is broken.
     ///
     /// # Panics
-    /// If an [open node](Self::open_node) is not the only one, or has no data folder.
+    /// If an [open node](Self::open_node) is not the only one, or if it or the
+    /// [history](Self::history) has no data folder.
     pub async fn bind(self) -> Result<Cluster<P, S>, RunError> {
         let config = self.config;
         if self.liars.is_some() {
             self.check_addresses_for_liars()?;
         }
+        let histories = self.folders_with_history();
         let setup = Setup {
             directory: self.directory(),
             is_founder: self.is_founder,
@@ -176,6 +187,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         };
         let mut cluster =
             Cluster::bind_nodes(config, self.schema, self.nodes, self.options, setup).await?;
+        // A folder that does not fit has stayed as it was, and no state is stored before the run.
+        for (loc, folder) in histories {
+            evc_store::keep_history(&folder).map_err(|source| {
+                let source = DataError::Folder { folder: folder.display().to_string(), source };
+                RunError::Data { loc, source }
+            })?;
+        }
         if let Some((gateways, bind)) = self.gateways {
             bind(&mut cluster, config, &gateways).await?;
         }
@@ -193,6 +211,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
     /// As for [`bind`](Self::bind).
     pub fn run(self) -> Result<(), RunError> {
         foreground::bind_and_run(self.config, self.bind())
+    }
+
+    /// Returns the nodes that have to keep their history, each with its folder.
+    fn folders_with_history(&self) -> Vec<(Loc, PathBuf)> {
+        if !self.keeps_history {
+            return Vec::new();
+        }
+        let data = self.options.data.as_ref().expect("a history needs a data folder");
+        // A node without a process has no folder.
+        let nodes = self.nodes.iter().filter(|(_, process)| process.is_some());
+        nodes.map(|(loc, _)| (*loc, data.join(file_name(*loc)))).collect()
     }
 
     fn directory(&self) -> Directory {

@@ -3,16 +3,16 @@
 use std::path::Path;
 
 use evc_runtime::upgrade::Table;
-use evc_runtime::wire::Reader;
+use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Effects, Header, Loc, Process, Schema, Value};
-use evc_store::{Disk, read};
+use evc_store::{Disk, History, Kept, read, read_history};
 
 use crate::config::{Config, file_name};
 use crate::journal::entry::{self, Entry};
 use crate::journal::error::DataError;
 use crate::journal::head::Head;
 use crate::journal::replay::Replay;
-use crate::journal::restore::{Predecessor, Restorer};
+use crate::journal::restore::{Predecessor, Restorer, signs};
 use crate::journal::snapshot::{self, Snapshot, Stored};
 use crate::journal::takeover::Report;
 
@@ -121,29 +121,17 @@ pub fn imitated_process<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Path,
     node: Node<'_, P, S>,
 ) -> Result<P, DataError> {
-    let Node { at, config, schema, mut process, .. } = node;
-    let path = folder.join(file_name(at));
+    let path = folder.join(file_name(node.at));
     let name = path.display().to_string();
     let unreadable = |error| DataError::unreadable(&name, error);
     let kept = read(&Disk::reader(&path))?;
-    let heads = Head::read_all(&kept.logs).map_err(unreadable)?;
-    let signs = config.signers.iter().any(|signer| signer.loc == at);
-    let own = Head::of(at, &config.parameters, signs, schema, &process);
-    let table = Table::of(schema);
-    let is_own = |head: &Head| {
-        head.version() == own.version() && head.has_parameters_of(&own) && head.has_messages(&table)
-    };
-    if !heads.iter().all(is_own) {
-        let problem = "it was written by another version or with other parameters: pass the \
-                       specification and the configuration that its node ran with";
-        return Err(DataError::unreadable(&name, problem));
-    }
+    check_writer(&name, &kept, &node)?;
+    let Node { at, config, schema, mut process, .. } = node;
     let snapshot = match &kept.state {
         None => Snapshot::initial(process),
         Some(state) => {
             let stored = Stored::read(state).map_err(unreadable)?;
-            let mut input = Reader::trusting(stored.process);
-            process.restore(&mut input).and_then(|()| input.finish()).map_err(unreadable)?;
+            restore(&mut process, &stored).map_err(unreadable)?;
             stored.with(process, |msg| {
                 let read = schema.message(&msg.header, &msg.body);
                 Some(schema.mark(read.expect("this version has stored it"), msg.authentic))
@@ -151,12 +139,87 @@ pub fn imitated_process<P: Process, S: Schema<Msg = P::Msg>>(
         }
     };
     let run = kept.run.expect("a folder with a log has a run");
+    let signs = signs(config, at);
     let mut replay =
         Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event: None };
     for batch in kept.logs.iter().flat_map(|log| &log.batches) {
         replay.batch(batch, None).map_err(|problem| DataError::unreadable(&name, problem))?;
     }
     Ok(replay.snapshot.process)
+}
+
+/// Replays all events of a node since its very first start, and shows each with the age of the node
+/// in milliseconds. If a state has replaced some, the folder must have kept its
+/// [history](crate::cluster::ClusterBuilder::history). As for [`imitated_process`], `node` may have
+/// only the bytes of the program's Rust types.
+///
+/// # Errors
+/// If a log is damaged or missing, another version or other parameters have written one, or the
+/// events do not lead to the stored state.
+pub fn replay_from_start<P: Process, S: Schema<Msg = P::Msg>>(
+    folder: &Path,
+    node: Node<'_, P, S>,
+    on_event: &mut dyn FnMut(u64, Happened),
+) -> Result<(), DataError> {
+    let path = folder.join(file_name(node.at));
+    let name = path.display().to_string();
+    let unreadable = |error| DataError::unreadable(&name, error);
+    let History { kept, logs_before_state, .. } = read_history(&Disk::reader(&path))?;
+    check_writer(&name, &kept, &node)?;
+    let Node { at, config, schema, process: installed, .. } = node;
+    let mut snapshot = Snapshot::initial(installed.clone());
+    for loc in config.external() {
+        snapshot.outputs.entry(loc).or_default();
+    }
+    let run = kept.run.expect("a folder with a log has a run");
+    let signs = signs(config, at);
+    let on_event = Some(on_event);
+    let mut replay = Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event };
+    for (position, log) in kept.logs.iter().enumerate() {
+        if let Some(state) = kept.state.as_ref().filter(|_| position == logs_before_state) {
+            let mut stored = installed.clone();
+            restore(&mut stored, &Stored::read(state).map_err(unreadable)?).map_err(unreadable)?;
+            let Snapshot { process, events, .. } = &replay.snapshot;
+            if *events != snapshot::events(state).map_err(unreadable)?
+                || process.state() != stored.state()
+            {
+                let problem = format!("its first {events} events do not lead to its stored state");
+                return Err(DataError::unreadable(&name, problem));
+            }
+        }
+        for batch in &log.batches {
+            replay.batch(batch, None).map_err(|problem| DataError::unreadable(&name, problem))?;
+        }
+    }
+    Ok(())
+}
+
+/// Checks that the version and the parameters of `node` have written all logs of a folder.
+fn check_writer<P: Process, S: Schema<Msg = P::Msg>>(
+    folder_name: &str,
+    kept: &Kept,
+    Node { at, config, schema, process, .. }: &Node<'_, P, S>,
+) -> Result<(), DataError> {
+    let heads = Head::read_all(&kept.logs);
+    let heads = heads.map_err(|error| DataError::unreadable(folder_name, error))?;
+    let own = Head::of(*at, &config.parameters, signs(config, *at), *schema, process);
+    let table = Table::of(*schema);
+    let is_own = |head: &Head| {
+        head.version() == own.version() && head.has_parameters_of(&own) && head.has_messages(&table)
+    };
+    if heads.iter().all(is_own) {
+        return Ok(());
+    }
+    let problem = "it was written by another version or with other parameters: pass the \
+                   specification and the configuration that its node ran with";
+    Err(DataError::unreadable(folder_name, problem))
+}
+
+/// Gives an installed process a stored state.
+fn restore(process: &mut impl Process, stored: &Stored<'_>) -> Result<(), WireError> {
+    let mut input = Reader::trusting(stored.process);
+    process.restore(&mut input)?;
+    input.finish()
 }
 
 /// An event as a log has it.

@@ -206,7 +206,7 @@ fn install(old: &AnySpecification<'_>, config: &Config, at: Loc) -> Installation
 }
 
 /// Whether the node at a location signs its messages.
-fn signs(config: &Config, at: Loc) -> bool {
+pub(super) fn signs(config: &Config, at: Loc) -> bool {
     config.signers.iter().any(|signer| signer.loc == at)
 }
 

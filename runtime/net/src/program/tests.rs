@@ -31,11 +31,12 @@ fn command_lines() {
         inspect: None,
         trace: Some("a.jsonl".into()),
         data: Some("kept".into()),
+        keeps_history: true,
         gateways: vec!["c=[::1]:7200".into(), "d=[::1]:7201".into()],
         only_inputs: true,
     };
     let line = "--config c.toml --node a --node=b -n a --until done -q --metrics [::]:9000 \
-                --trace a.jsonl --data kept --log-time --node-number 2 --listen [::]:7000 \
+                --trace a.jsonl --data kept --history --log-time --node-number 2 --listen [::]:7000 \
                 --gateway c=[::1]:7200 --gateway=d=[::1]:7201 --only-inputs";
     assert_eq!(command(line), Ok(Command::Run(request.into())));
     let stepped = Ok(Command::Step(PathBuf::from("c.toml")));
@@ -92,6 +93,7 @@ fn run(name: &str, parameters: &str, nodes: &[&str]) -> Result<(), (u8, String)>
         inspect: None,
         trace: None,
         data: None,
+        keeps_history: false,
         gateways: Vec::new(),
         only_inputs: false,
     };

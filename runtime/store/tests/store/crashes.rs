@@ -1,7 +1,9 @@
 //! A machine crashes at every step of a store, and nothing is lost that was kept.
 
 use evc_disk::Machine;
-use evc_store::{BatchWriter, Kept, Placed, Store, StoreError};
+use evc_store::{
+    BatchWriter, History, Kept, Placed, Store, StoreError, keep_history, read_history,
+};
 
 use crate::{append, folder};
 
@@ -145,6 +147,68 @@ fn a_crash_at_any_step_loses_nothing() {
         }
     }
     assert!(runs > 500, "{runs}");
+}
+
+/// Checks that the history has each batch, and that the state is at its place among them.
+fn assert_has_whole_history(machine: &Machine) {
+    let History { kept, logs_before_state, .. } = read_history(&folder(machine)).unwrap();
+    let replaced = kept.logs[..logs_before_state].iter().map(|log| log.batches.len() as u64);
+    let comprised =
+        kept.state.as_ref().map(|state| u64::from_be_bytes(state[..].try_into().unwrap()));
+    assert_eq!(replaced.sum::<u64>(), comprised.unwrap_or(0));
+    let since_state = evc_store::read(&folder(machine)).unwrap();
+    assert_eq!(count(&Kept { state: None, ..kept }), count(&since_state));
+}
+
+/// Crashes a store that keeps its history at each of its steps, and twice more.
+fn crash_with_history(seed: u64) {
+    let new_machine = || {
+        let machine = Machine::new(seed);
+        keep_history(machine.enter()).unwrap();
+        machine
+    };
+    let calm = new_machine();
+    live(&calm, &mut Expected::default()).unwrap();
+    let steps = calm.disk().steps;
+    for step in 1..=steps {
+        let machine = new_machine();
+        let mut expected = Expected::default();
+        for next in [step, 1 + machine.below(30), 1 + machine.below(60)] {
+            machine.crash_after(next);
+            if let Err(error) = live(&machine, &mut expected) {
+                assert!(is_crash(&error), "seed {seed}, step {step}: {error}");
+            }
+            machine.restart();
+            machine.crash_after(u64::MAX >> 1);
+            assert_has_whole_history(&machine);
+        }
+    }
+}
+
+#[test]
+fn a_crash_at_any_step_leaves_a_history_without_a_gap() {
+    for seed in 0..6 {
+        crash_with_history(seed);
+    }
+}
+
+#[test]
+#[ignore = "campaign"]
+fn histories_of_crashes_for_long() {
+    let number = |name| std::env::var(name).ok().map(|text| text.parse::<u64>().unwrap());
+    let first = number("EVC_SEED").unwrap_or(0);
+    for seed in first..first + number("EVC_SEEDS").unwrap_or(100) {
+        crash_with_history(seed);
+    }
+}
+
+#[test]
+fn a_history_that_was_not_kept_is_missing() {
+    let machine = Machine::new(1);
+    live(&machine, &mut Expected::default()).unwrap();
+    keep_history(machine.enter()).unwrap();
+    let history = read_history(&folder(&machine));
+    assert!(matches!(history, Err(StoreError::Missing { .. })), "{history:?}");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use evc_interp::Program;
 use evc_net::journal::history::{Contents, Happened, Logged};
 use evc_net::{DataError, Predecessor, printable};
 use evc_node::history;
@@ -11,15 +12,15 @@ use evc_runtime::trace::live::{self, Origin};
 use evc_runtime::{Loc, Record};
 
 use crate::deployment::Session;
-use crate::failure::{Outcome, input};
+use crate::failure::{Failure, Outcome, input};
 
 /// What the folders of some nodes contain.
 #[derive(Default)]
 pub struct Listing {
     /// The sizes of each folder, and its events if there is a specification.
     pub text: String,
-    /// The events as a trace of real nodes.
-    pub trace: String,
+    /// For each node, these events as lines of a trace.
+    pub traces: Vec<String>,
     /// For each node that would not start, the reason.
     pub refusals: Vec<String>,
 }
@@ -28,28 +29,30 @@ impl Listing {
     /// Lists the folders of some nodes. With a reader, it repeats their events.
     pub fn of(nodes: &[Contents], reader: Option<&Reader<'_>>) -> Outcome<Self> {
         let mut listing = Self::default();
-        let Self { text, trace, refusals } = &mut listing;
+        let Self { text, traces, refusals } = &mut listing;
         for contents in nodes {
+            let mut trace = String::new();
             *text += &summary(contents);
             let refusal = match (reader, &contents.rust_types) {
                 (None, _) => None,
-                (Some(reader), None) => reader.events(contents, text, trace)?.err(),
+                (Some(reader), None) => reader.events(contents, text, &mut trace)?.err(),
                 (Some(reader), Some(labels)) => reader.entries(contents, labels, text)?.err(),
             };
             refusals.extend(refusal.map(|error| format!("{}: {error}", printable(&contents.at))));
+            traces.push(trace);
         }
         Ok(listing)
     }
 }
 
-/// Checks that the interpreter can repeat the events of a node.
-pub fn can_be_repeated(contents: &Contents) -> Outcome {
-    let Some(labels) = &contents.rust_types else { return Ok(()) };
+/// Returns the error for a node with Rust types whose events the interpreter cannot repeat.
+pub fn cannot_be_repeated(contents: &Contents) -> Failure {
+    let labels = contents.rust_types.as_ref().expect("the interpreter has all other types");
     let at = printable(&contents.at);
     let problem = format!(
         "only the program of `{at}` can repeat its events: it has the Rust types `{labels}`"
     );
-    Err(input(problem).help("leave out `--from` and `--trace`"))
+    input(problem).help("leave out `--from` and `--trace`")
 }
 
 fn summary(contents: &Contents) -> String {
@@ -80,6 +83,18 @@ pub struct Reader<'r> {
 }
 
 impl Reader<'_> {
+    /// Returns the interpreted program with the bytes of a node's program; `None` if that has Rust
+    /// types other than payloads.
+    pub fn program_of(&self, contents: &Contents) -> Outcome<Option<Program>> {
+        let system = &self.deployment.system;
+        let analysis = &self.deployment.analysis;
+        let program = self.deployment.program()?;
+        Ok(match &contents.rust_types {
+            None => Some(program.stored(system, &analysis.sources)),
+            Some(labels) => program.stored_as(system, &analysis.sources, labels),
+        })
+    }
+
     /// Adds the events of a node as text and as a trace, and its takeover if there would be one.
     /// Returns the error with which the node would not start.
     fn events(

@@ -32,18 +32,13 @@ pub fn states(nodes: &[Contents], reader: &Reader<'_>, path: Option<&str>) -> Ou
 fn state(contents: &Contents, reader: &Reader<'_>) -> Outcome<Vec<(String, Value)>> {
     let Reader { folder, deployment, old: predecessor } = *reader;
     let at = deployment.named(&contents.at)?;
-    let sources = &deployment.analysis.sources;
-    let program = match &contents.rust_types {
-        None => deployment.program()?.stored(&deployment.system, sources),
-        Some(labels) => {
-            deployment.program()?.stored_as(&deployment.system, sources, labels).ok_or_else(|| {
-                let problem = format!(
-                    "only the program of `{at}` can read its state: it has the Rust types `{labels}`"
-                );
-                input(problem).help("start it with `--inspect`, or use `Cluster::inspector`")
-            })?
-        }
-    };
+    let program = reader.program_of(contents)?.ok_or_else(|| {
+        let labels = contents.rust_types.as_ref().expect("the interpreter has all other types");
+        let problem = format!(
+            "only the program of `{at}` can read its state: it has the Rust types `{labels}`"
+        );
+        input(problem).help("start it with `--inspect`, or use `Cluster::inspector`")
+    })?;
     let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
     let process =
         installed.ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;

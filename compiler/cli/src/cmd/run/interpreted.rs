@@ -44,7 +44,7 @@ pub fn run(
         None => Nodes::honest(nodes),
     };
     let predecessor = predecessor::of(deployment, old)?;
-    nodes.run(&config, schema, options, predecessor, gateways).map_err(failed)
+    nodes.run(&config, schema, options, arguments.history, predecessor, gateways).map_err(failed)
 }
 
 /// The nodes to run: all if none is chosen.

@@ -52,6 +52,9 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
     if let Some(data) = &arguments.data {
         command.arg("--data").arg(data);
     }
+    if arguments.history {
+        command.arg("--history");
+    }
     if let Some(trace) = &arguments.trace {
         command.arg("--trace").arg(trace);
     }

@@ -1,9 +1,11 @@
 //! Nodes that are killed and started again with the same data folder.
 
 use std::fs;
+use std::path::PathBuf;
+use std::process::Stdio;
 
 use crate::cluster::{Node, free_port, wait_for};
-use crate::command::{evc, folder, root, run};
+use crate::command::{Ended, end_of, evc, folder, root, run, run_in};
 
 #[test]
 #[ignore = "slow"]
@@ -56,4 +58,53 @@ fn a_killed_node_goes_on_with_its_state() {
         assert!(refused.err.contains("is an input of this command"), "{file}: {}", refused.err);
     }
     assert_eq!(run(&["log", data, spec, "--config", config]).out, shown.out);
+}
+
+/// Runs the sum three times with a data folder and some options, and asks for its trace. Each run
+/// ends with a stored state.
+fn trace_after_stops(name: &str, options: &str) -> (PathBuf, Ended) {
+    let folder = folder(name);
+    let released = root().join("compiler/cli/tests/released");
+    fs::copy(released.join("sum.evml"), folder.join("sum.evml")).expect("it is in the repository");
+    let text = fs::read_to_string(released.join("sum.toml")).expect("it is in the repository");
+    let text = ["7300", "7301", "7302"]
+        .iter()
+        .fold(text, |text, port| text.replace(port, &free_port().to_string()));
+    fs::write(folder.join("sum.toml"), text).expect("it can be written");
+    let command = |line: &str| {
+        let mut command = evc(&line.split_whitespace().collect::<Vec<_>>());
+        command.args(["--config", "sum.toml"]).current_dir(&folder);
+        command
+    };
+    // The first run ends at the total of the configuration's message, and the others at one `add`.
+    let start = format!("run sum.evml --node n1 --data data --until total {options}");
+    assert_eq!(end_of(&mut command(&start), b"").status, Some(0));
+    for _ in 0..2 {
+        let mut node = command(&start).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+        wait_for("the node's start", || {
+            (end_of(&mut command("send sum.evml --to n1 add 2"), b"").status == Some(0))
+                .then_some(())
+        });
+        assert!(node.wait().expect("it was started").success());
+    }
+    let traced = end_of(&mut command("log data sum.evml --trace run.jsonl"), b"");
+    (folder, traced)
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_history_has_the_events_that_states_have_replaced() {
+    let (folder, traced) = trace_after_stops("history", "--history");
+    assert!(traced.status == Some(0) && traced.out.contains("the state after"), "{}", traced.err);
+    let replay = ["sim", "sum.evml", "--config", "sum.toml", "--replay", "run.jsonl"];
+    let replayed = run_in(&folder, &replay);
+    assert_eq!(replayed.status, Some(0), "{}", replayed.err);
+    assert!(
+        replayed.out.contains("total 1") && replayed.out.contains("total 5"),
+        "{}",
+        replayed.out
+    );
+
+    let (_, traced) = trace_after_stops("no history", "");
+    assert!(traced.status == Some(1) && traced.err.contains("`--history`"), "{}", traced.err);
 }

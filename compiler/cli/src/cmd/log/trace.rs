@@ -1,0 +1,102 @@
+//! The whole run of the nodes of a data folder, as a trace.
+
+use evc_net::journal::history::{Contents, Happened};
+use evc_net::{DataError, printable};
+use evc_node::history;
+use evc_runtime::payload::Payload;
+use evc_runtime::trace::live::{self, Origin};
+use evc_runtime::value::Msg;
+use evc_runtime::{Record, Signed, Value};
+use evc_store::StoreError;
+
+use super::listing::{Reader, cannot_be_repeated};
+use crate::failure::{Outcome, input};
+
+/// Returns the events of a node since its very first start, as lines of a trace.
+pub fn trace_of_node(contents: &Contents, reader: &Reader<'_>) -> Outcome<String> {
+    let Reader { folder, deployment, .. } = *reader;
+    let name = printable(&contents.at);
+    let at = deployment.named(&contents.at)?;
+    let program = reader.program_of(contents)?.ok_or_else(|| cannot_be_repeated(contents))?;
+    let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
+    let process =
+        installed.ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
+    let schema = &program.schema();
+    let node = history::Node { at, config: &deployment.config, schema, process, predecessor: None };
+
+    let mut trace = String::new();
+    let mut guest = None;
+    live::write_start(contents.run, 0, &mut trace);
+    let replayed = history::replay_from_start(folder, node, &mut |age, happened| match happened {
+        Happened::Event(mut record, origin) => {
+            if let Origin::Node { from, .. } = origin
+                && deployment.config.guest_pattern(from).is_some()
+            {
+                guest.get_or_insert(from);
+            }
+            if contents.rust_types.is_some() {
+                write_payloads_as_strings(&mut record);
+            }
+            live::write_event(&record, origin, &mut trace);
+        }
+        Happened::Departed(sent) => live::write_departed(at, age, sent, &mut trace),
+    });
+    if let Some(guest) = guest {
+        let problem = format!("`{name}` has received from `{guest}`, but a replay has no guests");
+        return Err(
+            input(problem).help("list each guest as external in a copy of the configuration")
+        );
+    }
+    match replayed {
+        Ok(()) => Ok(trace),
+        Err(DataError::Store(StoreError::Missing { .. })) => {
+            let why = "a stored state has replaced its first events";
+            Err(input(format!("`{name}` has no complete trace: {why}"))
+                .help("to keep all events, start a node with `--history` from its first start on"))
+        }
+        Err(error) => Err(input(format!("`{name}` has no complete trace: {error}"))),
+    }
+}
+
+/// A configuration gives the type `String` to a payload, so a replay has such values.
+fn write_payloads_as_strings(record: &mut Record) {
+    record.value = with_strings(&record.value);
+    for send in &mut record.sends {
+        send.value = with_strings(&send.value);
+    }
+}
+
+/// Replaces each payload by its text: `(1, json "[2]")` gives `(1, "[2]")`.
+fn with_strings(value: &Value) -> Value {
+    let each = |parts: &[Value]| parts.iter().map(with_strings).collect();
+    match value {
+        Value::Data(name, text) if Payload::constructed(name.as_str()).is_some() => {
+            (**text).clone()
+        }
+        Value::Data(name, part) => Value::Data(name.clone(), with_strings(part).into()),
+        Value::Inl(part) => Value::Inl(with_strings(part).into()),
+        Value::Inr(part) => Value::Inr(with_strings(part).into()),
+        Value::Tuple(parts) => Value::Tuple(each(parts)),
+        Value::List(parts) => Value::List(each(parts)),
+        Value::Bag(parts) => Value::Bag(each(parts)),
+        Value::Record(record) => record.fields().with(record.values().iter().map(with_strings)),
+        Value::Map(entries) => Value::Map(
+            entries.iter().map(|(key, value)| (with_strings(key), with_strings(value))).collect(),
+        ),
+        Value::Msg(msg) => {
+            Value::Msg(Msg { body: with_strings(&msg.body), ..(**msg).clone() }.into())
+        }
+        Value::Signed(signed) => {
+            Value::Signed(Signed::new(*signed.signer(), with_strings(signed.content())))
+        }
+        Value::Unit
+        | Value::Bool(_)
+        | Value::Int(_)
+        | Value::Tok(_)
+        | Value::Loc(_)
+        | Value::Str(_)
+        | Value::Real(_)
+        | Value::Function(_)
+        | Value::Digest(_) => value.clone(),
+    }
+}
