@@ -85,7 +85,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     if let (Some(path), Some(reader)) = (&arguments.state, &reader) {
         return print(&state::states(&nodes, reader, path.as_deref())?);
     }
-    let Listing { text, mut traces, refusals } = Listing::of(&nodes, reader.as_ref())?;
+    let Listing { mut text, mut traces, refusals } = Listing::of(&nodes, reader.as_ref())?;
     if !refusals.is_empty() {
         print(&text)?;
         return Err(input(refusals.join("\n")));
@@ -101,6 +101,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
                 *trace = trace::trace_of_node(contents, reader)?;
             }
         }
+        text += &trace::absent_nodes(&nodes, reader)?;
         let failed =
             |error| environment(format!("cannot write the trace to `{}`: {error}", path.display()));
         fs::write(path, traces.concat()).map_err(failed)?;

@@ -189,10 +189,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
             Cluster::bind_nodes(config, self.schema, self.nodes, self.options, setup).await?;
         // A folder that does not fit has stayed as it was, and no state is stored before the run.
         for (loc, folder) in histories {
-            evc_store::keep_history(&folder).map_err(|source| {
+            let is_whole = evc_store::keep_history(&folder).map_err(|source| {
                 let source = DataError::Folder { folder: folder.display().to_string(), source };
                 RunError::Data { loc, source }
             })?;
+            if !is_whole {
+                tracing::warn!(
+                    "{loc}: has dropped its first events, so its history gives no trace"
+                );
+            }
         }
         if let Some((gateways, bind)) = self.gateways {
             bind(&mut cluster, config, &gateways).await?;

@@ -210,8 +210,15 @@ fn check_writer<P: Process, S: Schema<Msg = P::Msg>>(
     if heads.iter().all(is_own) {
         return Ok(());
     }
-    let problem = "it was written by another version or with other parameters: pass the \
-                   specification and the configuration that its node ran with";
+    let has_takeover = heads.iter().zip(heads.iter().skip(1)).any(|(earlier, later)| {
+        earlier.version() != later.version() || !earlier.has_parameters_of(later)
+    });
+    let problem = if has_takeover {
+        "its node has changed its version or its parameters, and no replay can follow a takeover"
+    } else {
+        "it was written by another version or with other parameters: pass the specification and the \
+         configuration that its node ran with"
+    };
     Err(DataError::unreadable(folder_name, problem))
 }
 

@@ -10,7 +10,10 @@ use evc_runtime::{Record, Signed, Value};
 use evc_store::StoreError;
 
 use super::listing::{Reader, cannot_be_repeated};
-use crate::failure::{Outcome, input};
+use crate::failure::{Failure, Outcome, input};
+
+/// The name of the log with the first events of a node.
+const FIRST_LOG: &str = "log-00000000000000000000";
 
 /// Returns the events of a node since its very first start, as lines of a trace.
 pub fn trace_of_node(contents: &Contents, reader: &Reader<'_>) -> Outcome<String> {
@@ -18,6 +21,12 @@ pub fn trace_of_node(contents: &Contents, reader: &Reader<'_>) -> Outcome<String
     let name = printable(&contents.at);
     let at = deployment.named(&contents.at)?;
     let program = reader.program_of(contents)?.ok_or_else(|| cannot_be_repeated(contents))?;
+    let constructors = evc_driver::constructors(&deployment.analysis.hir);
+    let is_ambiguous = constructors.iter().any(|name| Payload::constructed(name).is_some());
+    if contents.rust_types.is_some() && is_ambiguous {
+        let problem = "evc cannot tell payloads from the constructor `json` or `bytes`";
+        return Err(input(format!("`{name}` has no trace: {problem}")));
+    }
     let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
     let process =
         installed.ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
@@ -47,15 +56,43 @@ pub fn trace_of_node(contents: &Contents, reader: &Reader<'_>) -> Outcome<String
             input(problem).help("list each guest as external in a copy of the configuration")
         );
     }
-    match replayed {
-        Ok(()) => Ok(trace),
-        Err(DataError::Store(StoreError::Missing { .. })) => {
-            let why = "a stored state has replaced its first events";
-            Err(input(format!("`{name}` has no complete trace: {why}"))
-                .help("to keep all events, start a node with `--history` from its first start on"))
+    replayed.map(|()| trace).map_err(|error| incomplete(&name, &error))
+}
+
+/// Returns the error for a node whose history cannot be replayed. The logs since its state are
+/// known to be intact, so the advice for a damaged folder does not apply.
+fn incomplete(name: &str, error: &DataError) -> Failure {
+    let failure = |why: &str| input(format!("`{name}` has no complete trace: {why}"));
+    let unneeded = "restore that file if you can; the node itself does not need it";
+    match error {
+        DataError::Store(StoreError::Missing { path }) if path.ends_with(FIRST_LOG) => {
+            failure("a stored state has replaced its first events")
+                .help("to keep all events, start a node with `--history` from its first start on")
         }
-        Err(error) => Err(input(format!("`{name}` has no complete trace: {error}"))),
+        DataError::Store(StoreError::Missing { path }) => {
+            failure(&format!("the old log `{path}` is missing")).help(unneeded)
+        }
+        DataError::Store(StoreError::Damaged { path, .. }) => {
+            failure(&format!("the old log `{path}` is damaged")).help(unneeded)
+        }
+        other => failure(&other.to_string()),
     }
+}
+
+/// Returns a line for each node of the configuration that has a process, but is not among `nodes`.
+pub fn absent_nodes(nodes: &[Contents], reader: &Reader<'_>) -> Outcome<String> {
+    let program = reader.deployment.program()?;
+    let mut text = String::new();
+    for node in reader.deployment.config.internal() {
+        let has_process = !matches!(program.at(node), Ok(None));
+        if has_process && nodes.iter().all(|contents| contents.at != node.name()) {
+            text += &format!(
+                "left out: the node `{node}`, because its data are in another folder; give \
+                 `evc sim --replay` its trace, too\n"
+            );
+        }
+    }
+    Ok(text)
 }
 
 /// A configuration gives the type `String` to a payload, so a replay has such values.

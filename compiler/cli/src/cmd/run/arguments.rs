@@ -44,7 +44,7 @@ pub struct Arguments {
     /// Keep the state of the nodes in this folder, and restore it after a restart
     #[arg(long, value_name = "DIR", conflicts_with = "trace")]
     pub data: Option<PathBuf>,
-    /// Keep all events in that folder, for `evc log --trace`
+    /// Keep all events in the folder of `--data`, for `evc log --trace`
     #[arg(long, requires = "data")]
     pub history: bool,
     /// Take over from this older version of the specification

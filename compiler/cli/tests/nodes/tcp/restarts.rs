@@ -108,3 +108,20 @@ fn a_history_has_the_events_that_states_have_replaced() {
     let (_, traced) = trace_after_stops("no history", "");
     assert!(traced.status == Some(1) && traced.err.contains("`--history`"), "{}", traced.err);
 }
+
+#[test]
+#[ignore = "slow"]
+fn a_history_that_lacks_a_log_names_it() {
+    let (folder, _) = trace_after_stops("history with a gap", "--history");
+    let entries = fs::read_dir(folder.join("data/n1")).unwrap().map(|entry| entry.unwrap().path());
+    let mut logs: Vec<PathBuf> = entries
+        .filter(|path| path.file_name().unwrap().to_string_lossy().starts_with("log-"))
+        .collect();
+    logs.sort();
+    fs::remove_file(&logs[1]).unwrap();
+    let log = ["log", "data", "sum.evml", "--config", "sum.toml"];
+    assert_eq!(run_in(&folder, &log).status, Some(0));
+    let traced = run_in(&folder, &[&log[..], &["--trace", "gap.jsonl"]].concat());
+    let name = logs[1].file_name().unwrap().to_str().unwrap();
+    assert!(traced.err.contains(&format!("{name}` is missing")), "{}", traced.err);
+}
