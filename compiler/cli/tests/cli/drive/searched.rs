@@ -40,7 +40,7 @@ impl Latch {
     fn report(&self, name: &str) -> String {
         let ended = self.drive(&Sketch::new(name, LATCH, CLIENTS), "--node a");
         let (_, report) = ended.out.split_once("\n\n").unwrap_or_else(|| panic!("{}", ended.err));
-        format!("{report}[status {}]\n", ended.status.unwrap())
+        format!("{report}[status {}]\n", ended.status.expect("no signal has ended it"))
     }
 }
 

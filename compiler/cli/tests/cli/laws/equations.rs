@@ -111,7 +111,7 @@ fn statuses(claim: &str, spelling: &Spelling, seed: u64) -> [Option<i32>; 2] {
 /// Checks the law on the claim of a seed, and returns the status of its search.
 fn assert_same_verdicts(seed: u64) -> Option<i32> {
     let rng = &mut Rng::new(seed);
-    let form = CLAIMS[seed as usize % CLAIMS.len()];
+    let form = *CLAIMS.get(seed as usize % CLAIMS.len()).expect("the index is a remainder");
     let claim = form
         .replace("EQUATION", pick(&EQUATIONS, rng))
         .replace("CONCLUSION", pick(&CONCLUSIONS, rng));

@@ -80,7 +80,11 @@ fn trace_after_stops(name: &str, options: &str) -> (PathBuf, Ended) {
     let start = format!("run sum.evml --node n1 --data data --until total {options}");
     assert_eq!(end_of(&mut command(&start), b"").status, Some(0));
     for _ in 0..2 {
-        let mut node = command(&start).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+        let mut node = command(&start)
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .spawn()
+            .expect("evc is built");
         wait_for("the node's start", || {
             (end_of(&mut command("send sum.evml --to n1 add 2"), b"").status == Some(0))
                 .then_some(())
