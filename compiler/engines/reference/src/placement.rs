@@ -17,11 +17,13 @@ use crate::meaning::{Class, Form, Meaning, Part};
 use crate::past::Past;
 use crate::{Reference, stack};
 
+/// The arguments of a state. A function or a class is `None`.
+type Arguments = Vec<Option<Value>>;
+
 /// One use of the definition of a state by the process of a node.
 #[derive(PartialEq)]
 pub struct StateInstance {
-    /// The arguments of the state. A function or a class is `None`.
-    arguments: Vec<Option<Value>>,
+    arguments: Arguments,
     /// Whether an `until` or a `Once` around the state can end it.
     can_end: bool,
 }
@@ -84,6 +86,21 @@ pub(crate) enum Presence {
 }
 
 impl Reference {
+    /// The arguments of the [instances](Self::state_instances) of a state. A function or a class is
+    /// `None`, and only lists with such an argument repeat.
+    ///
+    /// # Errors
+    /// A fault while the locations of classes are computed.
+    pub fn state_arguments(&self, node: Loc, place: Span) -> Result<Vec<Arguments>, Fault> {
+        let mut found = Vec::new();
+        for StateInstance { arguments, .. } in self.state_instances(node, place)? {
+            if arguments.contains(&None) || !found.contains(&arguments) {
+                found.push(arguments);
+            }
+        }
+        Ok(found)
+    }
+
     /// The instances that a node runs of the state that is defined at a place, from the first
     /// event of the node on. Only instances with a function or a class as an argument repeat.
     ///
