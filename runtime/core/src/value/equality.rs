@@ -7,7 +7,7 @@
 //! `(i64, Vec<Value>)`. A map knows nothing else about its keys. So [`order`] sets a flag of the
 //! thread while it calls `Ord`, and the comparison of two bags reads that flag.
 
-use std::any::Any;
+use std::any::{Any, TypeId};
 use std::cell::Cell;
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
@@ -265,9 +265,13 @@ impl<T: Clone + Eq + Send + Sync + 'static> Function<T, Function<T, bool>> {
     /// The decider `(op =)`. It is `==` of the type, or the equality of keys if the type is
     /// [`Value`].
     pub fn equality() -> Self {
-        Self::of_equality(|a, b| match as_value(a).zip(as_value(b)) {
-            Some((a, b)) => is_same(a, b),
-            None => a == b,
+        // Without optimisation, a test of the type at each call costs more than the comparison.
+        if TypeId::of::<T>() != TypeId::of::<Value>() {
+            return Self::of_equality(T::eq);
+        }
+        Self::of_equality(|a, b| {
+            let (a, b) = as_value(a).zip(as_value(b)).expect("the type is `Value`");
+            is_same(a, b)
         })
     }
 }
