@@ -34,6 +34,7 @@ use crate::threads::map_chunks;
 mod expansion;
 mod path;
 pub(crate) mod refinement;
+mod symmetry;
 #[cfg(test)]
 mod tests;
 mod verdict;
@@ -262,16 +263,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             Orders::Transactions => self.transactions = Some(Transactions::default()),
         }
         self.ample.iter_mut().for_each(|ample| ample.begin());
-        let Some(symmetry) = symmetry.filter(|_| self.has_begun()) else { return };
-        let mut initial = PackedState::default();
-        self.collapsed.unfold(&self.visited.row(self.first), &mut initial);
-        symmetry.orbits.begin(&initial, &self.cache);
-        while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
-            symmetry.orbits.begin(&initial, &self.cache);
-        }
-        self.symmetry = Some(symmetry).filter(|symmetry| !symmetry.orbits.automorphisms.is_empty());
-        if self.symmetry.is_some() {
-            self.cache.keep_actions();
+        if let Some(symmetry) = symmetry {
+            self.enable_symmetry(symmetry);
         }
     }
 

@@ -20,7 +20,6 @@ use crate::search::batches::{Deferred, SuccessorBatches};
 use crate::search::shard::StateId;
 use crate::search::workers::{ExpansionContext, Source, SuccessorBatch};
 use crate::space::collapse::{Missing, MissingEntry};
-use crate::space::steps::ahead::Job;
 
 /// The least number of deferred states for another round. The systems of unit tests are small.
 const ROUND_MIN: usize = if cfg!(test) { 4 } else { 128 };
@@ -171,12 +170,6 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         }
     }
 
-    /// Computes some steps and their images on all threads.
-    fn compute_ahead(&mut self, mut jobs: Vec<Job>) {
-        self.symmetry.iter().for_each(|it| it.orbits.add_images(&mut jobs, &self.cache));
-        self.cache.compute_ahead(jobs);
-    }
-
     fn compute(&mut self, missing: Missing) {
         match missing.what {
             MissingEntry::Stage(stage, label) if self.observer.rules().knows_step(stage, label) => {
@@ -211,15 +204,6 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             &mut goes_on,
         );
         found.map_break(End::Limit)
-    }
-
-    /// Extends the automorphisms to the new entries, and ends the search if one is wrong.
-    fn learn_images(&mut self) -> ControlFlow<End> {
-        let Some(symmetry) = &mut self.symmetry else { return ControlFlow::Continue(()) };
-        match symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
-            true => ControlFlow::Continue(()),
-            false => ControlFlow::Break(End::Limit(Limit::Misled)),
-        }
     }
 
     /// The memory that the visited states leave to the caches, in bytes.
