@@ -133,6 +133,7 @@ pub use reduce::bisimulation::Bisimulation;
 pub use reduce::precedence::always_preceded;
 pub use reduce::reachability::{GivenUp, LocalReachability};
 pub use reduce::saturation::Saturation;
+pub use reduce::symmetry::share::SymmetryShare;
 pub use reduce::symmetry::{Obstacle, Symmetry};
 pub use report::{
     Counterexample, Coverage, Limit, Progress, Report, Unrepeatable, Verdict, Violation,

@@ -128,8 +128,8 @@ pub struct Progress {
     pub waiting: u64,
     /// The estimated memory in use, in bytes.
     pub memory_bytes: u64,
-    /// The [work](crate::Observer::work) of the observer, with that for lies and for long queues of
-    /// messages.
+    /// The [work](crate::Observer::work) of the observer, with that for lies, for long queues of
+    /// messages and for the images of symmetry.
     pub observer_work: u64,
 }
 

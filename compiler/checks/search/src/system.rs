@@ -104,6 +104,8 @@ pub struct System<P: Process> {
     pub(crate) lies: Arc<Lies<P::Msg>>,
     pub(crate) deadlines: Option<Deadlines<P::Msg>>,
     pub(crate) mentions: fn(&P::Msg) -> Vec<Mention>,
+    /// The nodes whose process exists only for the observer.
+    vacant: Arc<BTreeSet<Loc>>,
 }
 
 impl<P: Process> System<P> {
@@ -148,6 +150,7 @@ impl<P: Process> System<P> {
             lies: Lies::none().into(),
             deadlines: None,
             mentions: |_| Vec::new(),
+            vacant: Arc::default(),
         };
         for (to, msg) in initial {
             system.post(Flight::new(to, msg, false, DeliveryConstraint::Free))?;
@@ -266,6 +269,18 @@ impl<P: Process> System<P> {
     #[must_use]
     pub fn with_mentions(self, mentions: fn(&P::Msg) -> Vec<Mention>) -> Self {
         Self { mentions, ..self }
+    }
+
+    /// The same system, in which the processes of these nodes exist only for the observer. A
+    /// breadth-first search postpones their boots where that changes no verdict.
+    #[must_use]
+    pub fn with_vacant(self, vacant: BTreeSet<Loc>) -> Self {
+        Self { vacant: vacant.into(), ..self }
+    }
+
+    /// Whether the process of a node exists only for the observer.
+    pub(crate) fn is_vacant(&self, node: Loc) -> bool {
+        self.vacant.contains(&node)
     }
 
     /// Puts a message in flight in the initial state, unless its node never handles any.

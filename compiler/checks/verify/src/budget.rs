@@ -4,6 +4,8 @@
 //! number of states that take about as long, so a result does not depend on the machine. There is
 //! one rule: a side task gets a fixed [`Share`] of the work that the search has done so far.
 
+use evc_search::SymmetryShare;
+
 use crate::scope::bounds::Thresholds;
 
 /// A percentage of the work of a search, with a minimum for small searches.
@@ -76,6 +78,20 @@ pub(crate) const THRESHOLDS: Thresholds = Thresholds {
     refinement_steps: 400_000,
     saturation_states: 10_000,
 };
+
+/// The images that take as long as a transition of the local analysis with its claims.
+const IMAGES_FOR_LOCAL_STEP: u64 = 128;
+
+/// The images of symmetry. Until they have cost as much as the first local analysis may, a search
+/// uses its largest group. So tests that lower that threshold also get changes of the group.
+pub(crate) const fn symmetry_share(thresholds: &Thresholds) -> SymmetryShare {
+    SymmetryShare {
+        images_for_transition: 8,
+        next_choice: thresholds.local_steps.saturating_mul(IMAGES_FOR_LOCAL_STEP),
+        growth: GROWTH,
+        small_size: 2 * THRESHOLDS.local_steps * IMAGES_FOR_LOCAL_STEP,
+    }
+}
 
 /// The length of a search that lacks marks, by its length at the last new residual. The search has
 /// to be repeated, but new residuals come in bursts, and each burst could cost another repetition.

@@ -18,12 +18,16 @@ use crate::interruption;
 /// How long a search may continue after it has reached a limit.
 const GRACE: Duration = Duration::from_secs(5);
 
-/// The interval between the thread's checks.
-const PERIOD: Duration = Duration::from_millis(20);
+/// The interval between two checks of the program's memory.
+pub const PERIOD: Duration = Duration::from_millis(20);
 
 /// By how much the program may exceed the search's memory limit: for data other than states, and
-/// for the program itself.
-const ALLOWANCE: u64 = 256 << 20;
+/// for the program itself. Beyond that, the search ends.
+const ALLOWANCE: u64 = 128 << 20;
+
+/// The same for the thread, besides a tenth of the limit. The manual promises 256 MiB, and the
+/// program goes on allocating between two checks.
+const FORCED_ALLOWANCE: u64 = 224 << 20;
 
 /// The limits that were enforced last.
 static ENFORCED: Mutex<Weak<Limits>> = Mutex::new(Weak::new());
@@ -88,7 +92,7 @@ impl Limits {
     pub fn new(bounds: &Bounds) -> Self {
         let max = bounds.memory_max_bytes;
         let room = System::local().room(bounds.threads).unwrap_or(u64::MAX);
-        let most = max.saturating_add(max / 16).saturating_add(2 * ALLOWANCE);
+        let most = max.saturating_add(max / 10).saturating_add(FORCED_ALLOWANCE);
         let state = State {
             since: Some(now()),
             spent: Duration::ZERO,

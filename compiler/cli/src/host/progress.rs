@@ -8,9 +8,13 @@ use std::time::{Duration, Instant};
 use evc_search::{Coverage, Limit, Progress};
 use evc_verify::{Bounds, Round, RunCounts, Supervisor};
 
-use super::limits::{Limits, now};
+use super::limits::{self, Limits, now};
+use super::memory::System;
 use crate::interruption;
 use crate::terminal;
+
+#[cfg(test)]
+mod tests;
 
 /// The interval between updates.
 const PERIOD: Duration = Duration::from_millis(200);
@@ -23,8 +27,7 @@ const LINGERING: Duration = Duration::from_secs(1);
 
 /// The supervisor of a verification.
 pub struct Watch {
-    /// The greatest number of states, and the greatest memory use.
-    bounds: (u64, u64),
+    memory_max_bytes: u64,
     /// The limits for time and memory.
     pub limits: Arc<Limits>,
     /// Whether to print progress even if standard error is not a terminal.
@@ -35,7 +38,7 @@ impl Watch {
     /// The supervisor for these bounds. Their time begins now.
     pub fn new(bounds: &Bounds, tells_progress: bool) -> Self {
         Self {
-            bounds: (bounds.states_max.unwrap_or(u64::MAX), bounds.memory_max_bytes),
+            memory_max_bytes: bounds.memory_max_bytes,
             limits: Arc::new(Limits::new(bounds)),
             tells_progress,
         }
@@ -86,8 +89,9 @@ struct Meter {
     local_transitions: Total,
     told: Option<Instant>,
     form: Form,
-    /// The greatest number of states, and the greatest memory use.
-    bounds: (u64, u64),
+    memory_max_bytes: u64,
+    /// When the memory of the program was last read.
+    measured: Instant,
     limits: Arc<Limits>,
     /// The limit that ended the search.
     ended: Option<Limit>,
@@ -124,7 +128,7 @@ enum Form {
 
 impl Meter {
     /// Starts measuring a search.
-    fn new(Watch { bounds, limits, tells_progress }: &Watch) -> Self {
+    fn new(Watch { memory_max_bytes, limits, tells_progress }: &Watch) -> Self {
         let form = match terminal::rewrites_lines() {
             true => Form::OneLine,
             false if *tells_progress => Form::Lines,
@@ -138,7 +142,8 @@ impl Meter {
             local_transitions: Total::default(),
             told: None,
             form,
-            bounds: *bounds,
+            memory_max_bytes: *memory_max_bytes,
+            measured: now(),
             limits: Arc::clone(limits),
             ended: None,
             lingers: None,
@@ -149,17 +154,14 @@ impl Meter {
         self.told.is_none_or(|told| now().duration_since(told) >= PERIOD)
     }
 
-    /// The estimated seconds until a limit is reached, at most.
-    fn seconds_left(&self, progress: &Progress) -> Option<f64> {
-        let (states_max, memory_max) = self.bounds;
-        let states = progress.states as f64;
-        let by_memory = memory_max as f64 / progress.memory_bytes.max(1) as f64 * states;
-        let left = by_memory.min(states_max as f64) - states;
-        // The speed of the first seconds is not representative.
-        let seconds = self.seconds();
-        let by_bounds = (seconds > 3.0).then(|| left.max(0.0) * seconds / states.max(1.0));
-        let by_time = self.limits.seconds_left();
-        by_bounds.into_iter().chain(by_time).reduce(f64::min)
+    /// The memory limit, if the program is too large for it. Reading the size takes long, so this
+    /// does it only from time to time.
+    fn exceeded_memory(&mut self) -> Option<Limit> {
+        if now().duration_since(self.measured) < limits::PERIOD {
+            return None;
+        }
+        self.measured = now();
+        self.limits.is_too_large().then_some(Limit::Memory(self.memory_max_bytes))
     }
 
     /// The elapsed seconds.
@@ -187,19 +189,28 @@ impl Meter {
 
     /// Prints the current progress.
     fn print(&self, progress: &Progress) {
-        let Progress { states, waiting, depth, memory_bytes, .. } = progress;
-        let rate = *states as f64 / self.seconds().max(0.001);
-        let mib = memory_bytes >> 20;
-        let left = self.seconds_left(progress).map(|left| match left {
-            ..120.0 => format!(", at most {left:.0} s more"),
-            ..7200.0 => format!(", at most {:.0} min more", left / 60.0),
-            _ => format!(", at most {:.0} h more", left / 3600.0),
-        });
-        let left = left.unwrap_or_default();
-        self.show(&format!(
-            "{states} states, {waiting} waiting, depth {depth}, {rate:.0} states/s, {mib} MiB{left}"
-        ));
+        let bytes = System::local().resident().unwrap_or(progress.memory_bytes);
+        self.show(&progress_line(progress, self.seconds(), bytes, self.limits.seconds_left()));
     }
+}
+
+/// The line for a search that has taken some `seconds`. `bytes` is 0 if its memory is unknown.
+///
+/// Only a time limit says how long a search may still take. Its speed and its memory for each state
+/// change too much, and further rounds can follow.
+fn progress_line(progress: &Progress, seconds: f64, bytes: u64, left: Option<f64>) -> String {
+    let Progress { states, waiting, depth, .. } = progress;
+    let rate = *states as f64 / seconds.max(0.001);
+    let mut line = format!("{states} states, {waiting} waiting, depth {depth}, {rate:.0} states/s");
+    if bytes > 0 {
+        line += &format!(", {} MiB", bytes.div_ceil(1 << 20));
+    }
+    line.extend(left.map(|left| match left {
+        ..120.0 => format!(", at most {} s more", left.ceil()),
+        ..7200.0 => format!(", at most {} min more", (left / 60.0).ceil()),
+        _ => format!(", at most {} h more", (left / 3600.0).ceil()),
+    }));
+    line
 }
 
 impl Drop for Meter {
@@ -226,9 +237,6 @@ impl evc_verify::Meter for Meter {
     /// has come, the time is over, or the program uses too much memory.
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
         if self.is_due() {
-            if self.ended.is_none() && self.limits.is_too_large() {
-                self.ended = Some(Limit::Memory(self.bounds.1));
-            }
             self.print(progress);
             self.told = Some(now());
         }
@@ -253,7 +261,8 @@ impl evc_verify::Meter for Meter {
     }
 
     fn poll(&mut self) -> ControlFlow<()> {
-        self.ended = self.ended.or_else(|| self.limits.reached());
+        self.ended =
+            self.ended.or_else(|| self.limits.reached()).or_else(|| self.exceeded_memory());
         self.ended.map_or(ControlFlow::Continue(()), |_| ControlFlow::Break(()))
     }
 

@@ -3,7 +3,7 @@
 //! It needs no declarations. All permutations that the initial state allows are tested as
 //! [automorphisms](Automorphism) on the first states. A search uses the permutations that map runs
 //! to runs in these states, and keeps checking them: if one fails, the search starts again without
-//! it.
+//! it. If their images cost too much, it uses a [smaller group](share) of them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -14,8 +14,10 @@ use crate::bijection::LabelImages;
 use crate::ids::{Id as _, IdVec, MessageId, NodeId};
 use crate::observer::Observer;
 use crate::reduce::bisimulation::Bisimulation;
-use crate::reduce::symmetry::automorphism::Rejection;
+use crate::reduce::symmetry::automorphism::{Automorphism, Rejection};
 use crate::reduce::symmetry::orbits::Orbits;
+use crate::reduce::symmetry::pace::Learned;
+use crate::reduce::symmetry::share::{Measured, SymmetryShare};
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::space::expand::StateExpander;
 use crate::space::packed::PackedState;
@@ -27,6 +29,8 @@ pub(crate) mod automorphism;
 mod candidates;
 pub(crate) mod canonical;
 pub(crate) mod orbits;
+pub(crate) mod pace;
+pub(crate) mod share;
 #[cfg(test)]
 mod tests;
 
@@ -36,13 +40,18 @@ const TRIED_STATES: u32 = 1_000;
 /// The number of process steps after which no further state is tried.
 const TRIED_STEPS: usize = 2_000;
 
+/// The number of images after which the search takes over the test of the selected candidates.
+const TRIED_IMAGES: u64 = 300_000;
+
 /// The number of process steps that all candidates have to map before some are selected.
 const FIRST_STEPS: usize = 50;
 
-/// The maximum number of automorphisms that a search uses: as many as five nodes have, without the
-/// identity. There is a limit because the search computes the image of each state under all of
-/// them.
-const USED_MAX: usize = 119;
+/// The size of the largest group that a search uses: that of five nodes. There is a limit because
+/// the search compares the images of each state under all automorphisms.
+const ORDER_MAX: usize = 120;
+
+/// The number of images that take as long as a state.
+const IMAGES_FOR_STATE: u64 = 8;
 
 /// Why nodes are not interchangeable.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -68,10 +77,14 @@ pub enum Obstacle<M> {
     /// The monitor of the observer distinguishes them: it has no
     /// [images](crate::Monitor::mark_images) of its marks for these labels.
     Monitor(Loc, Loc, LabelImages),
-    /// The network turns sent messages into others.
+    /// The network changes messages in flight, and the changed messages have no images.
     Network,
-    /// Their permutations were not tested, because of a limit or liars.
+    /// There are too many permutations, so theirs were not tested.
     Untested,
+    /// A limit has ended the test, or there are liars.
+    Stopped,
+    /// The images under a larger group would exceed their share of the search.
+    Costly,
 }
 
 /// The symmetry of a system.
@@ -83,8 +96,12 @@ pub struct Symmetry<P: Process> {
     /// The obstacles, by the first node that a rejected automorphism moves and the image of that
     /// node.
     obstacles: BTreeMap<(NodeId, NodeId), Obstacle<P::Msg>>,
-    /// Whether a limit has left out some permutations.
-    is_limited: bool,
+    /// The pairs of nodes whose exchange was left out without a test.
+    untested: BTreeSet<(NodeId, NodeId)>,
+    /// Whether the test was stopped before it had any result.
+    is_stopped: bool,
+    /// The share of the images; `None` if searches use the largest group.
+    share: Option<SymmetryShare>,
 }
 
 impl<P: Process> Symmetry<P> {
@@ -106,69 +123,146 @@ impl<P: Process> Symmetry<P> {
             locs: system.initial().nodes.iter().map(|node| node.loc).collect(),
             messages: initial.flights.iter().map(|(flight, _)| cache.message(*flight)).collect(),
             obstacles: BTreeMap::new(),
-            is_limited: true,
+            untested: BTreeSet::new(),
+            is_stopped: true,
+            share: None,
         };
         if system.has_lies() {
             return symmetry;
         }
-        let mut orbits = Orbits::default();
-        let (automorphisms, moves_all) = candidates::automorphisms(&cache, &initial);
-        orbits.automorphisms = automorphisms;
-        let candidates = orbits.automorphisms.len();
-        if let Some(mut cache) = with_first_steps(cache, &initial, observer, goes_on) {
-            orbits.automorphisms.iter_mut().for_each(|automorphism| automorphism.begin(&initial));
-            orbits.follow(FIRST_STEPS, &mut cache, observer);
-            let elements = (initial.nodes.len() + initial.flights.len()) as u32;
-            orbits.choose(USED_MAX, (0..elements).map(MessageId::new));
-            orbits.follow(usize::MAX, &mut cache, observer);
-            symmetry.is_limited = !moves_all || orbits.tested() < candidates;
-            symmetry.orbits = orbits;
-            symmetry.note(&cache);
+        let bytes = cache.bytes();
+        if let Some(candidates) = candidates::list(&cache, &initial, &mut || goes_on(bytes))
+            && let Some(mut cache) = with_first_steps(cache, &initial, observer, goes_on)
+        {
+            symmetry.is_stopped = false;
+            symmetry.untested.extend(candidates.omitted);
+            symmetry.orbits.automorphisms = candidates.automorphisms;
+            symmetry.orbits.automorphisms.iter_mut().for_each(|it| it.begin(&initial));
+            symmetry.test_candidates(&mut cache, observer, goes_on);
         }
         symmetry
     }
 
-    /// Extends the automorphisms to everything that a search has computed. Returns whether all of
-    /// them are still valid.
+    /// The same symmetry, of which searches use only as much as a share pays for.
+    #[must_use]
+    pub fn with_share(self, share: SymmetryShare) -> Self {
+        Self { share: Some(share), ..self }
+    }
+
+    /// Tests the candidates on the steps of a cache, and selects a group of them.
+    fn test_candidates(
+        &mut self,
+        cache: &mut TransitionCache<'_, P>,
+        observer: &mut dyn Observer<P>,
+        goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
+    ) {
+        let orbits = &mut self.orbits;
+        let mut may_go_on = |orbits: &Orbits, cache: &TransitionCache<'_, P>| {
+            goes_on(cache.bytes() + orbits.bytes()).is_continue()
+        };
+        while !orbits.follow(FIRST_STEPS, cache, observer) && may_go_on(orbits, cache) {}
+        orbits.use_group(ORDER_MAX);
+        let images_max = orbits.pace.images() + TRIED_IMAGES;
+        while !orbits.follow(usize::MAX, cache, observer) {
+            // Only a complete test is sure to leave a group.
+            let is_enough = orbits.pace.images() > images_max && orbits.are_group();
+            if is_enough || !may_go_on(orbits, cache) {
+                break;
+            }
+        }
+        while !orbits.are_group() {
+            orbits.use_group(orbits.order() - 1);
+        }
+        self.note(cache);
+    }
+
+    /// Extends the automorphisms to everything that a search has computed, up to the next pause.
     pub(crate) fn learn(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
         collapsed: &mut CollapsedStates,
         observer: &mut dyn Observer<P>,
-    ) -> bool {
-        let count = self.orbits.automorphisms.len();
-        self.orbits.learn(cache, collapsed, observer);
-        self.note(cache);
-        self.orbits.automorphisms.len() == count
+    ) -> Learned {
+        let learned = self.orbits.learn(cache, collapsed, observer);
+        if learned == Learned::Refuted {
+            self.note(cache);
+        }
+        learned
     }
 
-    /// Records why automorphisms were rejected.
+    /// The work for the images of a search, as a number of states.
+    pub(crate) fn work(&self) -> u64 {
+        self.orbits.pace.images() / IMAGES_FOR_STATE
+    }
+
+    /// Chooses the group again, if a search has grown enough. `parts` counts its local steps and
+    /// components. Returns whether the search has to begin again with another group.
+    pub(crate) fn regroup(&mut self, transitions: u64, parts: impl FnOnce() -> u64) -> bool {
+        let images = self.orbits.pace.images();
+        let share = self.share.as_mut().filter(|share| share.is_due(images, transitions));
+        let Some(share) = share.filter(|_| !self.orbits.has_rejected()) else { return false };
+        let order = self.orbits.order();
+        let measured = Measured { order, images, parts: parts(), transitions };
+        let chosen = share.choose(measured, &self.orbits.orders());
+        if chosen != order {
+            self.orbits.use_group(chosen);
+        }
+        chosen != order
+    }
+
+    /// Whether searches use a smaller group than they could.
+    pub(crate) fn has_larger_group(&self) -> bool {
+        !self.orbits.spare.is_empty()
+    }
+
+    /// Lets further searches use the largest group, whatever it costs. Returns whether they then
+    /// visit fewer states.
+    pub fn use_largest_group(&mut self) -> bool {
+        let is_larger = self.has_larger_group();
+        if is_larger {
+            self.share = None;
+            self.orbits.use_group(ORDER_MAX);
+        }
+        is_larger
+    }
+
+    /// The nodes that an automorphism moves, each with its image.
+    fn moves(&self, automorphism: &Automorphism) -> impl Iterator<Item = (NodeId, NodeId)> {
+        let pairs = self.locs.ids().map(|node| (node, automorphism.node(node)));
+        pairs.filter(|(node, image)| node != image)
+    }
+
+    /// Records why automorphisms were rejected. The spare ones go too, because they no longer form
+    /// a group with the others.
     fn note(&mut self, cache: &TransitionCache<'_, P>) {
+        for automorphism in std::mem::take(&mut self.orbits.spare) {
+            let moves = Vec::from_iter(self.moves(&automorphism));
+            self.untested.extend(moves);
+        }
         let loc = |node: NodeId| self.locs[node];
         for (automorphism, rejection) in self.orbits.rejected() {
-            let moved = self.locs.ids().find(|node| automorphism.node(*node) != *node);
             // An automorphism that only exchanges messages says nothing about locations.
-            let Some(moved) = moved.map(|node| (node, automorphism.node(node))) else { continue };
+            let Some(moved) = self.moves(&automorphism).next() else { continue };
             let obstacle = || match rejection {
                 Rejection::Step(step) => {
                     let (_, message) = cache.made(step);
                     let node = cache.destination(message);
-                    let other = cache.message(automorphism.message(message)?);
-                    let other = (loc(automorphism.node(node)), other);
-                    Some(Obstacle::Step { one: (loc(node), cache.message(message)), other })
+                    let image = automorphism.message(message).expect("the image was handled");
+                    let other = (loc(automorphism.node(node)), cache.message(image));
+                    Obstacle::Step { one: (loc(node), cache.message(message)), other }
                 }
-                Rejection::Message => Some(Obstacle::Network),
-                Rejection::Offer { node, processes } => Some(Obstacle::Offer {
+                Rejection::Message => Obstacle::Network,
+                Rejection::Offer { node, processes } => Obstacle::Offer {
                     one: loc(node),
                     other: loc(automorphism.node(node)),
                     actions: processes.map(|process| {
                         let actions = cache.offered(process).actions.iter();
                         actions.map(|action| cache.message(*action)).collect()
                     }),
-                }),
+                },
                 Rejection::Monitor => {
                     let labels = automorphism.label_images().clone();
-                    Some(Obstacle::Monitor(loc(moved.0), loc(moved.1), labels))
+                    Obstacle::Monitor(loc(moved.0), loc(moved.1), labels)
                 }
             };
             // One message that two nodes handle differently is the clearest reason.
@@ -176,7 +270,7 @@ impl<P: Process> Symmetry<P> {
             if matches!(known, Some(Obstacle::Step { one, other }) if one.1 == other.1) {
                 continue;
             }
-            self.obstacles.extend(obstacle().map(|obstacle| (moved, obstacle)));
+            self.obstacles.insert(moved, obstacle());
         }
     }
 
@@ -206,8 +300,12 @@ impl<P: Process> Symmetry<P> {
         groups.map(|group| group.into_iter().map(element).collect()).collect()
     }
 
-    /// An obstacle, if not all locations are interchangeable.
+    /// An obstacle, if not all locations are interchangeable, or searches use a smaller group than
+    /// they could.
     pub fn obstacle(&self) -> Option<Obstacle<P::Msg>> {
+        if self.has_larger_group() {
+            return Some(Obstacle::Costly);
+        }
         let groups = self.locations();
         let is_apart = |one: Loc, other: Loc| {
             !groups.iter().any(|group| group.contains(&one) && group.contains(&other))
@@ -216,12 +314,15 @@ impl<P: Process> Symmetry<P> {
             is_apart(self.locs[*one], self.locs[*other])
         };
         let known = self.obstacles.iter().find(stands).map(|(_, obstacle)| obstacle.clone());
-        let mut locs = self.locs.iter().copied();
-        let first = locs.next()?;
-        let other = locs.find(|other| is_apart(first, *other))?;
-        known.or(Some(match self.is_limited {
-            true => Obstacle::Untested,
-            false => Obstacle::Beginning(first, other),
+        let mut nodes = self.locs.ids();
+        let first = nodes.next()?;
+        let other = nodes.find(|other| is_apart(self.locs[first], self.locs[*other]))?;
+        known.or(Some(if self.is_stopped {
+            Obstacle::Stopped
+        } else if self.untested.contains(&(first, other)) {
+            Obstacle::Untested
+        } else {
+            Obstacle::Beginning(self.locs[first], self.locs[other])
         }))
     }
 }

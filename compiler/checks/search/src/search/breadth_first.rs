@@ -171,6 +171,8 @@ pub(super) struct Search<'a, P: Process> {
     observer: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
     symmetry: Option<&'a mut Symmetry<P>>,
+    /// The symmetry while none of its groups pays.
+    unused_symmetry: Option<&'a mut Symmetry<P>>,
     saturation: Option<&'a mut Saturation>,
     witness_search: Option<WitnessSearch>,
     transactions: Option<Transactions>,
@@ -219,6 +221,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             observer,
             ample: None,
             symmetry: None,
+            unused_symmetry: None,
             saturation: None,
             witness_search: None,
             transactions: None,
@@ -263,6 +266,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             Orders::Transactions => self.transactions = Some(Transactions::default()),
         }
         self.ample.iter_mut().for_each(|ample| ample.begin());
+        // A partial-order reduction takes such boots at once, so it needs their transitions.
+        if self.ample.is_none() {
+            self.cache.postpone_vacant_boots();
+        }
         if let Some(symmetry) = symmetry {
             self.enable_symmetry(symmetry);
         }
@@ -285,6 +292,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.visited = Visited::new(row.len(), 0);
         self.ample = None;
         self.symmetry = None;
+        self.unused_symmetry = None;
         self.saturation = None;
         self.witness_search = Some(WitnessSearch::new(goal, self.observer.rules()));
         self.transactions = self.transactions.take().map(|_| Transactions::default());
@@ -313,6 +321,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 return self.stop_at_depth(max);
             }
             while self.done < self.level.len() {
+                self.regroup()?;
                 self.make_room()?;
                 self.watch(depth)?;
                 self.explore(depth)?;
@@ -374,7 +383,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn other_work(&self) -> u64 {
         // Each process handles each lie.
         let lies = if self.cache.has_lies() { self.cache.step_count() as u64 } else { 0 };
-        self.observer.work() + self.collapsed.work() + lies
+        self.observer.work() + self.collapsed.work() + self.images_work() + lies
     }
 
     /// Reports the progress within a batch that has become costly.
@@ -385,6 +394,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
         self.last_progress.states = self.visited.len();
         self.last_progress.observer_work = work;
+        self.last_progress.memory_bytes = self.visited.bytes() + self.other_bytes();
         (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
     }
 
@@ -630,11 +640,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn other_bytes(&self) -> u64 {
         let successor_batches: u64 = self.successor_batches.iter().map(SuccessorBatch::bytes).sum();
         let level = self.level.len() * size_of::<StateId>();
-        let orbits = self.symmetry.as_ref().map_or(0, |symmetry| symmetry.orbits.bytes());
         let transactions = self.transactions.as_ref().map_or(0, Transactions::bytes);
         successor_batches
             + level as u64
-            + orbits
+            + self.images_bytes()
             + self.legitimacy.bytes()
             + transactions
             + self.collapsed.bytes()

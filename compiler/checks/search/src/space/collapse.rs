@@ -129,6 +129,8 @@ pub(crate) struct CollapsedStates {
     refused: Option<ComponentId>,
     /// The work for long components, as a number of states.
     work: u64,
+    /// The number of steps of actions that the cache has not kept.
+    uncached_steps: u64,
 }
 
 impl CollapsedStates {
@@ -158,6 +160,7 @@ impl CollapsedStates {
             clock: (network.delays == Delays::Timed).then(|| Clock::new(nodes)),
             refused: None,
             work: 0,
+            uncached_steps: 0,
         };
         let row = table.fold(cache, initial);
         if cache.has_deadlines() {

@@ -35,6 +35,7 @@ mod distinct_lies;
 mod labels;
 mod network;
 pub(crate) mod ticks;
+mod vacant_boots;
 
 /// The result of a process step.
 pub(crate) struct Outcome {
@@ -161,6 +162,8 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     quotient: Option<&'a dyn Equivalence<P>>,
     /// Whether idle messages stay on their FIFO links and delay those sent after them.
     keeps_idle_messages: bool,
+    /// Whether a vacant node boots only when a message waits for it.
+    postpones_vacant_boots: bool,
     /// For each process and each message, its number in the equivalence, if it has one.
     quotient_ids: (IdVec<ProcessId, Option<ProcessId>>, IdVec<MessageId, Option<MessageId>>),
 }
@@ -193,6 +196,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             workers: None,
             quotient: None,
             keeps_idle_messages: false,
+            postpones_vacant_boots: false,
             quotient_ids: (IdVec::default(), IdVec::default()),
         };
         for node in known.locs.ids() {

@@ -15,6 +15,7 @@ use crate::analysis::attempts::{self, Attempt};
 use crate::analysis::exploration::{BYTES_MAX, Effort, Exploration, within};
 use crate::analysis::local::Local;
 use crate::analysis::symmetry_report;
+use crate::budget::symmetry_share;
 use crate::error::{Outcome, input};
 use crate::monitor::ClaimMonitor;
 use crate::plan::findings::{Reduced, Remarks};
@@ -153,7 +154,8 @@ impl Reductions {
         let mut goes_on = within(bounds, BYTES_MAX, meter);
         let quotient = self.quotient.as_deref();
         let find = || Symmetry::new(&observable.system, quotient, observer, &mut goes_on);
-        self.symmetry = self.allows(bounds, ReductionKind::Symmetry).then(find);
+        let symmetry = self.allows(bounds, ReductionKind::Symmetry).then(find);
+        self.symmetry = symmetry.map(|it| it.with_share(symmetry_share(&bounds.thresholds)));
     }
 
     /// Searches once, and makes the attempts at the local analysis that become due.
@@ -197,6 +199,16 @@ impl Reductions {
             _ => evc_search::watch(system, observer, reduction, &options, &mut watch),
         };
         let report = report.map_err(input)?;
+        // A group that does not pay in time may still bring the search within its limit of states.
+        if matches!(report.verdict, Verdict::Incomplete(Limit::States(_)))
+            && round.trial.is_none()
+            && !matches!(round.method, Method::Strategy(..))
+            && self.symmetry.as_mut().is_some_and(Symmetry::use_largest_group)
+        {
+            self.attempt = self.attempt.or(next);
+            let verdict = Verdict::Incomplete(Limit::Misled);
+            return Ok(Searching::Ended(Report { verdict, ..report }));
+        }
         if let Verdict::Incomplete(Limit::States(_) | Limit::Memory(_)) = report.verdict
             && round.trial.is_none()
             && let Some(attempt) = next.and_then(|it| it.last(report.coverage.states))

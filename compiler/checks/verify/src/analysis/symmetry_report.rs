@@ -8,8 +8,9 @@ use evc_interp::{Message, Messages};
 use evc_reference::Claim;
 use evc_runtime::text::Spellings;
 use evc_runtime::{Loc, Schema, Value};
-use evc_search::{LabelImages, Obstacle, Symmetry};
+use evc_search::{Delays, LabelImages, Obstacle, Symmetry};
 
+use crate::analysis::exploration::BYTES_MAX;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
 
@@ -45,7 +46,10 @@ pub fn describe(
     if states >= STATES_MANY {
         let mut obstacle = symmetry.obstacle();
         if merges_processes && matches!(obstacle, Some(Obstacle::Step { .. })) {
-            obstacle = unmerged_obstacle(observable, &locations).or(obstacle);
+            obstacle = unmerged_obstacle(task, observable, &locations).or(obstacle);
+        }
+        if parts.is_empty() && obstacle == Some(Obstacle::Costly) {
+            return Some(format!("{head}: it would cost more time than it saves"));
         }
         parts.extend(obstacle.map(|obstacle| why(&obstacle, task, schema, asymmetric)));
     }
@@ -54,9 +58,17 @@ pub fn describe(
 
 /// A step that keeps the same `groups` apart if no processes are merged. Processes are merged by
 /// their future, so a difference between merged ones can show before the step that causes it.
-fn unmerged_obstacle(observable: &Observable, groups: &[Vec<Loc>]) -> Option<Obstacle<Message>> {
+fn unmerged_obstacle(
+    task: &Task<'_>,
+    observable: &Observable,
+    groups: &[Vec<Loc>],
+) -> Option<Obstacle<Message>> {
     let mut filter = observable.blind_observer();
-    let mut goes_on = |_| ControlFlow::Continue(());
+    let bytes_max = BYTES_MAX.min(task.bounds.memory_max_bytes / 4);
+    let mut goes_on = |bytes| match bytes > bytes_max || task.supervisor.is_over() {
+        true => ControlFlow::Break(()),
+        false => ControlFlow::Continue(()),
+    };
     let unmerged = Symmetry::new(&observable.system, None, &mut filter, &mut goes_on);
     let is_step = |obstacle: &Obstacle<_>| matches!(obstacle, Obstacle::Step { .. });
     unmerged.obstacle().filter(|obstacle| is_step(obstacle) && unmerged.locations() == groups)
@@ -107,7 +119,12 @@ fn why(
             }
             None => format!("the properties together tell {one} and {other} apart"),
         },
-        Obstacle::Network => "delays are timed".to_owned(),
+        Obstacle::Network => match task.bounds.network.delays {
+            Delays::Timed => "delays are timed".to_owned(),
+            Delays::Any => "a crash mixes the messages of different links".to_owned(),
+        },
+        Obstacle::Stopped => "a limit of time or memory has ended its test".to_owned(),
+        Obstacle::Costly => "further exchanges would cost more time than they save".to_owned(),
         Obstacle::Untested => "there are too many permutations to test them all".to_owned(),
     }
 }

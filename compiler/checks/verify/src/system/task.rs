@@ -202,6 +202,9 @@ impl<'a> Task<'a> {
             None => self.compile(system)?,
         };
         let declared = self.deployment.analysis.hir.messages.len();
+        let installed = self.setup(network).installed()?;
+        let vacant = installed.iter().filter(|(_, process)| process.is_none());
+        let vacant: BTreeSet<Loc> = vacant.map(|(loc, _)| *loc).collect();
         let mut external: BTreeSet<Loc> = self.deployment.config.external().collect();
         // A message to a liar is not an output.
         external.retain(|loc| !self.deployment.liars.contains(loc));
@@ -214,7 +217,7 @@ impl<'a> Task<'a> {
             heard: BTreeSet::new(),
             addressed: BTreeSet::new(),
             outputs: self.outputs.clone(),
-            classifier: FaultClassifier::new(self.setup(network).installed()?).into(),
+            classifier: FaultClassifier::new(installed).into(),
             fault: None,
             to_liars: self.deployment.liars.iter().map(|liar| (*liar, BTreeSet::new())).collect(),
             seen: self.observes_whole_values.then(BTreeSet::new),
@@ -225,7 +228,8 @@ impl<'a> Task<'a> {
         let upgrade = self.upgrading(shadow.as_ref());
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let classifier = (!observed.is_empty()).then_some(&observations.classifier);
-        let (mut system, filter) = setup.system(generated.as_ref())?;
+        let (system, filter) = setup.system(generated.as_ref())?;
+        let mut system = system.with_vacant(vacant);
         system.prepare(|loc, process| process.record(loc, &step_log, classifier));
         let programs = self.programs(&program, observed, &system)?;
         self.recordings.add(Recording { step_log: Arc::clone(&step_log), programs });

@@ -18,12 +18,16 @@
 //! composition of automorphisms as for one after the other, so the automorphisms of a search form a
 //! group.
 
+use std::sync::Arc;
+
 use evc_runtime::Process;
 
 use crate::bijection::{Bijection, LabelImages};
+use crate::flight::DeliveryConstraint;
 use crate::ids::{
     ColumnId, Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, ProcessId, messages,
 };
+use crate::model::Links;
 use crate::observer::Observer;
 use crate::space::channel::sort;
 use crate::space::environment;
@@ -32,6 +36,20 @@ use crate::space::steps::ahead::Job;
 use crate::space::steps::choices::Choices;
 use crate::space::steps::{Outcome, TransitionCache};
 
+/// The estimated memory of a pair of lists of labels, in bytes.
+const LABEL_PAIR_BYTES: u64 = 128;
+
+/// How much an automorphism exchanges. Those up to each extent form a group, and a smaller group
+/// gives up the exchanges of values before those of nodes, which save more.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Extent {
+    /// It moves no node after this one. Each initial message keeps its rank among the similar
+    /// messages to its node.
+    Nodes(NodeId),
+    /// It changes no greater rank than this one.
+    Values(usize),
+}
+
 /// Why an automorphism cannot be used.
 #[derive(Clone, Copy)]
 pub(crate) enum Rejection {
@@ -39,7 +57,7 @@ pub(crate) enum Rejection {
     Step(OutcomeId),
     /// A process of the node and its image offer other actions.
     Offer { node: NodeId, processes: [ProcessId; 2] },
-    /// A message that no process has sent has no image.
+    /// A message that the network has changed has no image.
     Message,
     /// The monitor treats the images of labels differently.
     Monitor,
@@ -51,6 +69,7 @@ pub(crate) struct Automorphism {
     /// The image of each message that no process has sent: the boot messages, which stand for their
     /// nodes, and the initial messages.
     first: IdVec<MessageId, MessageId>,
+    pub(super) extent: Extent,
     /// For each node, the images of its processes.
     processes: IdVec<NodeId, Bijection<ProcessId>>,
     messages: Bijection<MessageId>,
@@ -59,11 +78,11 @@ pub(crate) struct Automorphism {
 
 impl Automorphism {
     /// The automorphism with those images of boot messages and initial messages.
-    pub(crate) fn new(first: IdVec<MessageId, MessageId>) -> Self {
+    pub(crate) fn new(first: IdVec<MessageId, MessageId>, extent: Extent) -> Self {
         let processes = IdVec::default();
         let messages = Bijection::new();
         let label_images = LabelImages::new();
-        Self { first, processes, messages, label_images }
+        Self { first, extent, processes, messages, label_images }
     }
 
     /// Prepares it for a search with new numbers of processes and messages. Labels keep their
@@ -81,6 +100,12 @@ impl Automorphism {
         for (one, other) in self.first.entries() {
             self.messages.join(one, *other);
         }
+    }
+
+    /// Frees the images of processes and messages, while no search uses it.
+    pub(super) fn forget_images(&mut self) {
+        self.processes = IdVec::default();
+        self.messages = Bijection::new();
     }
 
     /// The image of a node.
@@ -110,6 +135,15 @@ impl Automorphism {
             rest[*between] = self.first[one];
         }
         rest
+    }
+
+    /// The images of the messages under its inverse.
+    pub(super) fn inverse(&self) -> IdVec<MessageId, MessageId> {
+        let mut inverse = self.first.clone();
+        for (one, image) in self.first.entries() {
+            inverse[*image] = one;
+        }
+        inverse
     }
 
     /// Pairs of the labels of a step and the labels of its image.
@@ -209,13 +243,42 @@ impl Automorphism {
     ) -> Result<(), Rejection> {
         let (process, message) = cache.made(number);
         let node = cache.destination(message);
-        let images = self.processes[node].get(process).zip(self.message(message));
-        let image = images
-            .and_then(|(process, message)| cache.step_outcome(process, message, observer))
+        let message = self.message(message).ok_or(Rejection::Message)?;
+        let image = self.processes[node]
+            .get(process)
+            .and_then(|process| cache.step_outcome(process, message, observer))
             .filter(|image| self.join(node, cache.outcome(number), cache.outcome(*image), cache))
             .ok_or(Rejection::Step(number))?;
+        self.join_unordered(number, cache)?;
         let [after, other] = [number, image].map(|number| cache.outcome(number).process);
         self.join_offers(node, after, other, cache)
+    }
+
+    /// A crash takes messages off their FIFO links. Maps this form of the messages that a step
+    /// sends to the same form of their images.
+    fn join_unordered<P: Process>(
+        &mut self,
+        step: OutcomeId,
+        cache: &mut TransitionCache<'_, P>,
+    ) -> Result<(), Rejection> {
+        let network = cache.system().network;
+        if network.crash == 0 || network.links != Links::Fifo {
+            return Ok(());
+        }
+        let effect = Arc::clone(&cache.outcome(step).effect);
+        for &flight in &effect.flights {
+            // No crash cuts the link from a node to itself.
+            if cache.link(flight).is_none() || cache.is_local(flight) {
+                continue;
+            }
+            let image = self.message(flight).expect("the step has an image");
+            let unordered = cache.with_turn(flight, DeliveryConstraint::Free);
+            let image = cache.with_turn(image, DeliveryConstraint::Free);
+            if !self.messages.join(unordered, image) {
+                return Err(Rejection::Message);
+            }
+        }
+        Ok(())
     }
 
     /// Records that the result of one step is the image of the result of another. Returns whether
@@ -230,13 +293,14 @@ impl Automorphism {
         let listens = |outcome: &Outcome| cache.listens(outcome.process);
         if one.effect.fault.is_some() != other.effect.fault.is_some()
             || listens(one) != listens(other)
+            || one.effect.flights.len() != other.effect.flights.len()
         {
             return false;
         }
         if !(one.effect.labels.is_empty() && other.effect.labels.is_empty()) {
             self.label_images.insert((one.effect.labels.clone(), other.effect.labels.clone()));
         }
-        if one.effect.flights.is_empty() && other.effect.flights.is_empty() {
+        if one.effect.flights.is_empty() {
             return self.processes[node].join(one.process, other.process);
         }
         let sent = |outcome: &Outcome, to: NodeId| -> Vec<MessageId> {
@@ -248,7 +312,11 @@ impl Automorphism {
             (Some(_), Some(_)) => true,
             _ => cache.turn(flight) == cache.turn(image),
         };
-        let is_sent = self.processes.ids().all(|to| {
+        let mut receivers: Vec<NodeId> =
+            one.effect.flights.iter().map(|flight| cache.destination(*flight)).collect();
+        receivers.sort_unstable();
+        receivers.dedup();
+        let is_sent = receivers.into_iter().all(|to| {
             let flights = sent(one, to);
             let image = sent(other, self.node(to));
             let is_alike = |one: usize, other: usize| travel_alike(flights[one], image[other]);
@@ -291,6 +359,7 @@ impl Automorphism {
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.messages.bytes() + self.processes.iter().map(Bijection::bytes).sum::<u64>()
+        let processes: u64 = self.processes.iter().map(Bijection::bytes).sum();
+        self.messages.bytes() + processes + self.label_images.len() as u64 * LABEL_PAIR_BYTES
     }
 }

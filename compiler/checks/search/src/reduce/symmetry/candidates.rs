@@ -4,12 +4,14 @@
 //! If there are too many candidates, a smaller group of them is taken. Exchanging nodes saves most,
 //! so messages to one node give up their exchanges first.
 
+use std::ops::ControlFlow;
+
 use evc_runtime::Process;
 use evc_runtime::sim::Recovery;
 
 use crate::flight::DeliveryConstraint;
 use crate::ids::{Id as _, IdVec, MessageId, NodeId, NodeState};
-use crate::reduce::symmetry::automorphism::Automorphism;
+use crate::reduce::symmetry::automorphism::{Automorphism, Extent};
 use crate::space::packed::PackedState;
 use crate::space::pattern::Pattern;
 use crate::space::steps::TransitionCache;
@@ -17,6 +19,9 @@ use crate::space::steps::TransitionCache;
 /// The maximum number of permutations that are tried: those of [`EXCHANGED_MAX`] elements.
 const TRIED_MAX: usize = 5_040;
 const EXCHANGED_MAX: usize = 7;
+
+/// The number of permutations between two checks of the limits.
+const POLL_PERMUTATIONS: usize = 256;
 
 /// The attributes in which a node agrees with its image.
 #[derive(PartialEq)]
@@ -36,6 +41,10 @@ struct Message<'a> {
     count: u32,
     turn: DeliveryConstraint,
     pattern: &'a Pattern,
+    /// The number of earlier messages that it could be exchanged with while all nodes stay.
+    rank: usize,
+    /// The first message with the same delivery constraint, such as a request of the same client.
+    first_alike: usize,
 }
 
 impl Message<'_> {
@@ -52,35 +61,62 @@ impl Message<'_> {
 /// The enumeration of a group of permutations.
 struct Enumeration<'a> {
     nodes: Vec<Node>,
-    /// The messages, each with its rank among those that it could be exchanged with.
-    messages: Vec<(Message<'a>, usize)>,
+    messages: Vec<Message<'a>>,
+    /// For each node and each rank, the indices of its messages.
+    ranked: IdVec<NodeId, Vec<Vec<usize>>>,
     /// The number of the first nodes that may move.
     moving: usize,
     /// The number of the first ranks that may be exchanged.
     ranks: usize,
     /// The images of the nodes, followed by those of the messages, as far as they are chosen.
     begun: Vec<usize>,
+    /// For each node and message, whether it is among these images.
+    is_taken: Vec<bool>,
     /// The number of permutations that were completed, or could not be.
     tried: usize,
     found: Vec<Automorphism>,
+    goes_on: &'a mut dyn FnMut() -> ControlFlow<()>,
 }
 
-/// The candidates without the identity, and whether all nodes may move in them.
-pub(super) fn automorphisms<P: Process>(
+/// Why an enumeration ends early.
+enum Interruption {
+    TooMany,
+    Stopped,
+}
+
+/// The permutations that are worth a test.
+pub(super) struct Candidates {
+    /// A group, without the identity.
+    pub(super) automorphisms: Vec<Automorphism>,
+    /// The pairs of nodes that start alike, but whose exchange would make the group too large.
+    pub(super) omitted: Vec<(NodeId, NodeId)>,
+}
+
+/// Lists the candidates, unless `goes_on` stops that.
+pub(super) fn list<P: Process>(
     cache: &TransitionCache<'_, P>,
     initial: &PackedState,
-) -> (Vec<Automorphism>, bool) {
-    let mut messages: Vec<(Message<'_>, usize)> = Vec::new();
+    goes_on: &mut dyn FnMut() -> ControlFlow<()>,
+) -> Option<Candidates> {
+    let mut messages: Vec<Message<'_>> = Vec::new();
+    let mut ranked: IdVec<NodeId, Vec<Vec<usize>>> =
+        initial.nodes.iter().map(|_| Vec::new()).collect();
     for &(flight, count) in &initial.flights {
         let to = cache.destination(flight);
-        let message =
-            Message { to, count, turn: cache.turn(flight), pattern: cache.pattern(flight) };
-        let rank = messages.iter().filter(|(other, _)| message.goes_to(other, |node| node)).count();
-        messages.push((message, rank));
+        let turn = cache.turn(flight);
+        let first_alike = messages.iter().position(|it| it.turn == turn).unwrap_or(messages.len());
+        let pattern = cache.pattern(flight);
+        let mut message = Message { to, count, turn, pattern, rank: 0, first_alike };
+        message.rank = messages.iter().filter(|other| message.goes_to(other, |node| node)).count();
+        if ranked[to].len() == message.rank {
+            ranked[to].push(Vec::new());
+        }
+        ranked[to][message.rank].push(messages.len());
+        messages.push(message);
     }
     let node = |(at, node): (NodeId, &NodeState)| {
-        let own = messages.iter().filter(|(message, _)| message.to == at);
-        let mut messages: Vec<u32> = own.map(|(message, _)| message.count).collect();
+        let own = messages.iter().filter(|message| message.to == at);
+        let mut messages: Vec<u32> = own.map(|message| message.count).collect();
         messages.sort_unstable();
         let system = cache.system();
         let loc = cache.loc(at);
@@ -94,65 +130,138 @@ pub(super) fn automorphisms<P: Process>(
             recovery: crashes.then(|| system.recovery(loc)),
         }
     };
+    let nodes: Vec<Node> = initial.nodes.entries().map(node).collect();
+    let moving = movable_count(&nodes);
+    let pairs = (moving..nodes.len()).flat_map(|later| (0..later).map(move |one| (one, later)));
+    let omitted = pairs.filter(|(one, later)| nodes[*one].starts_like(&nodes[*later]));
+    let id = |node: usize| NodeId::new(node as u32);
+    let omitted: Vec<_> = omitted.map(|(one, later)| (id(one), id(later))).collect();
+    let ranks_max = match omitted.is_empty() {
+        true => ranked.iter().map(Vec::len).fold(1, usize::max).min(EXCHANGED_MAX),
+        false => 1,
+    };
     let mut group = Enumeration {
-        nodes: initial.nodes.entries().map(node).collect(),
-        moving: initial.nodes.len(),
-        ranks: messages.iter().map(|(_, rank)| rank + 1).fold(0, usize::max).min(EXCHANGED_MAX),
+        is_taken: vec![false; nodes.len() + messages.len()],
+        nodes,
         messages,
+        ranked,
+        moving,
+        ranks: 1,
         begun: Vec::new(),
         tried: 0,
         found: Vec::new(),
+        goes_on,
     };
-    while !group.complete() {
-        if group.ranks > 1 {
-            group.ranks -= 1;
-        } else {
-            group.moving -= 1;
-        }
+    // Each further rank multiplies the group, so all lists together cost little more than the last.
+    let mut automorphisms = Vec::new();
+    for ranks in 1..=ranks_max {
+        group.ranks = ranks;
         group.tried = 0;
-        group.found.clear();
+        match group.complete() {
+            ControlFlow::Continue(()) => automorphisms = std::mem::take(&mut group.found),
+            ControlFlow::Break(Interruption::TooMany) => break,
+            ControlFlow::Break(Interruption::Stopped) => return None,
+        }
     }
-    (group.found, group.moving == initial.nodes.len())
+    Some(Candidates { automorphisms, omitted })
+}
+
+impl Node {
+    /// Whether it can be exchanged with another node, as far as the initial state tells.
+    fn starts_like(&self, other: &Self) -> bool {
+        !self.is_fixed && self == other
+    }
+}
+
+/// The greatest number of first nodes that have at most [`TRIED_MAX`] permutations.
+fn movable_count(nodes: &[Node]) -> usize {
+    let mut permutations = 1;
+    for (at, node) in nodes.iter().enumerate() {
+        permutations *= 1 + nodes[..at].iter().filter(|other| node.starts_like(other)).count();
+        if permutations > TRIED_MAX {
+            return at;
+        }
+    }
+    nodes.len()
 }
 
 impl Enumeration<'_> {
-    /// Adds all permutations that start as `begun` does. Returns whether the limit allows that.
-    fn complete(&mut self) -> bool {
-        let count = self.nodes.len() + self.messages.len();
-        let is_next = |image: &usize| self.fits(*image) && !self.begun.contains(image);
-        let images = Vec::from_iter((0..count).filter(is_next));
-        if self.begun.len() == count && !self.begun.is_sorted() {
-            let first = self.begun.iter().map(|image| MessageId::new(*image as u32));
-            self.found.push(Automorphism::new(first.collect::<IdVec<_, _>>()));
+    /// Adds all permutations that start as `begun` does.
+    fn complete(&mut self) -> ControlFlow<Interruption> {
+        let images = self.next_images();
+        if images.is_empty() {
+            self.tried += 1;
+            if self.tried > TRIED_MAX {
+                return ControlFlow::Break(Interruption::TooMany);
+            }
+            if self.tried.is_multiple_of(POLL_PERMUTATIONS) {
+                (self.goes_on)().map_break(|()| Interruption::Stopped)?;
+            }
         }
-        self.tried += usize::from(images.is_empty());
-        self.tried <= TRIED_MAX
-            && images.into_iter().all(|image| {
-                self.begun.push(image);
-                let is_within = self.complete();
-                self.begun.pop();
-                is_within
-            })
+        if self.begun.len() == self.is_taken.len()
+            && let Some(extent) = self.extent()
+        {
+            let first = self.begun.iter().map(|image| MessageId::new(*image as u32));
+            self.found.push(Automorphism::new(first.collect(), extent));
+        }
+        for image in images {
+            self.begun.push(image);
+            self.is_taken[image] = true;
+            self.complete()?;
+            self.is_taken[image] = false;
+            self.begun.pop();
+        }
+        ControlFlow::Continue(())
     }
 
-    /// Whether the next node or message may have this image.
-    fn fits(&self, image: usize) -> bool {
+    /// The extent of the completed permutation; `None` for the identity.
+    fn extent(&self) -> Option<Extent> {
+        let (nodes, messages) = self.begun.split_at(self.nodes.len());
+        let changed_ranks = self.messages.iter().zip(messages).filter_map(|(message, image)| {
+            (self.messages[image - nodes.len()].rank != message.rank).then_some(message.rank)
+        });
+        let last_moved = (0..nodes.len()).rfind(|node| nodes[*node] != *node);
+        let of_nodes = last_moved.map(|node| Extent::Nodes(NodeId::new(node as u32)));
+        changed_ranks.max().map(Extent::Values).or(of_nodes)
+    }
+
+    /// The possible images of the next node or message, in ascending order.
+    fn next_images(&self) -> Vec<usize> {
         let next = self.begun.len();
-        let message = |index: usize| self.messages.get(index.checked_sub(self.nodes.len())?);
-        let (Some((own, rank)), Some((other, other_rank))) = (message(next), message(image)) else {
-            let is_free = next.max(image) < self.moving && !self.nodes[next].is_fixed;
-            return image == next || is_free && self.nodes[next] == self.nodes[image];
+        let mut images = match next.checked_sub(self.nodes.len()) {
+            None if next >= self.moving => vec![next],
+            None => {
+                let fits =
+                    |it: &usize| *it == next || self.nodes[next].starts_like(&self.nodes[*it]);
+                (0..self.moving).filter(fits).collect()
+            }
+            Some(message) if message < self.messages.len() => self.images_of_message(message),
+            Some(_) => Vec::new(),
         };
+        images.retain(|image| !self.is_taken[*image]);
+        images
+    }
+
+    /// The images that fit the message with that index, after all nodes have theirs.
+    fn images_of_message(&self, index: usize) -> Vec<usize> {
+        let own = &self.messages[index];
         let node = |node: NodeId| NodeId::new(self.begun[node.index()] as u32);
-        // The requests of a client share its budget, so their images have to share one, too.
-        let keeps_client = |(earlier, image): (usize, &usize)| {
-            let both = message(earlier).zip(message(*image));
-            both.is_none_or(|((one, _), (image, _))| {
-                (one.turn == own.turn) == (image.turn == other.turn)
-            })
+        let image_of = |earlier: usize| {
+            &self.messages[self.begun[self.nodes.len() + earlier] - self.nodes.len()]
         };
-        (rank == other_rank || *rank.max(other_rank) < self.ranks)
-            && own.goes_to(other, node)
-            && self.begun.iter().enumerate().all(keeps_client)
+        // The requests of a client share its budget, so their images have to share one, too.
+        let keeps_client = |other: &Message<'_>| match own.first_alike < index {
+            true => image_of(own.first_alike).turn == other.turn,
+            false => (0..index).all(|earlier| image_of(earlier).turn != other.turn),
+        };
+        let ranks = if own.rank < self.ranks { 0..self.ranks } else { own.rank..own.rank + 1 };
+        let similar = ranks.filter_map(|rank| self.ranked[node(own.to)].get(rank)).flatten();
+        let fitting = similar.filter(|other| {
+            let other = &self.messages[**other];
+            own.goes_to(other, node) && keeps_client(other)
+        });
+        let mut images: Vec<usize> = fitting.map(|other| self.nodes.len() + other).collect();
+        images.sort_unstable();
+        images
     }
 }

@@ -13,6 +13,7 @@ use evc_runtime::Process;
 
 use crate::ids::{ColumnId, ComponentId, Id as _, IdVec, component_at};
 use crate::reduce::symmetry::automorphism::Automorphism;
+use crate::reduce::symmetry::pace::{Learned, Pace};
 use crate::space::collapse::CollapsedStates;
 use crate::space::steps::TransitionCache;
 use crate::threads::map_chunks;
@@ -99,16 +100,17 @@ impl Images {
         }
     }
 
-    /// Computes the images of new components. Returns whether all of them have one.
+    /// Computes the images of new components, up to the next pause.
     pub(crate) fn learn<P: Process>(
         &mut self,
         automorphisms: &[Automorphism],
         cache: &mut TransitionCache<'_, P>,
         collapsed: &mut CollapsedStates,
-    ) -> bool {
+        pace: &mut Pace,
+    ) -> Learned {
         let is_known = |(column, least): (_, &IdVec<_, _>)| least.len() == collapsed.count(column);
         if self.count == 0 || self.least.entries().all(is_known) {
-            return true;
+            return Learned::All;
         }
         let whole: Vec<usize> =
             (0..self.count).filter(|automorphism| self.parts[*automorphism].is_none()).collect();
@@ -119,14 +121,18 @@ impl Images {
                 let images = &mut self.components[column];
                 // The image of a component may itself be a new component.
                 while images.len() / self.count < collapsed.count(column) {
+                    if pace.take_pause() {
+                        return Learned::Part;
+                    }
                     let new = images.len() / self.count..collapsed.count(column);
                     let new = new.take(BULK_MAX).map(|number| ComponentId::new(number as u32));
                     let pairs = |component| whole.iter().map(move |at| (component, *at));
                     let pairs: Vec<_> = new.clone().flat_map(pairs).collect();
                     let Some(found) = images_of(&pairs, column, automorphisms, cache, collapsed)
                     else {
-                        return false;
+                        return Learned::Refuted;
                     };
+                    pace.count(new.len() * self.count);
                     // Each placeholder is replaced, here or by `compose`.
                     images.resize(images.len() + new.len() * self.count, ComponentId::NONE);
                     for ((component, at), image) in pairs.into_iter().zip(found) {
@@ -143,7 +149,7 @@ impl Images {
         }
         self.compose(automorphisms);
         self.compare();
-        true
+        Learned::All
     }
 
     /// Adds the images under composed automorphisms.

@@ -8,12 +8,15 @@
 //! The image of a state consists of the images of its components. They are computed together with
 //! the components, so exploring threads only read.
 
+use std::collections::BTreeSet;
+
 use evc_runtime::Process;
 
-use crate::ids::{Id as _, MessageId, OutcomeId};
+use crate::ids::{Id as _, OutcomeId};
 use crate::observer::{Monitor, Observer, put};
 use crate::reduce::symmetry::automorphism::{Automorphism, Rejection};
 use crate::reduce::symmetry::canonical::Images;
+use crate::reduce::symmetry::pace::{Learned, Pace};
 use crate::space::collapse::CollapsedStates;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
@@ -24,6 +27,9 @@ use crate::space::steps::ahead::Job;
 pub(crate) struct Orbits {
     /// The automorphisms, without the identity.
     pub(crate) automorphisms: Vec<Automorphism>,
+    /// The further automorphisms of the largest group, whose images cost too much at present.
+    pub(super) spare: Vec<Automorphism>,
+    pub(crate) pace: Pace,
     /// The images of components.
     pub(crate) images: Images,
     /// For each automorphism, the marks to which it maps each mark.
@@ -45,6 +51,10 @@ impl Orbits {
         initial: &PackedState,
         cache: &TransitionCache<'_, P>,
     ) {
+        // If a limit has interrupted a test, the automorphisms that are left need not be a group.
+        self.automorphisms.extend(self.rejected.drain(..).map(|(automorphism, _)| automorphism));
+        self.automorphisms.sort_by(|one, other| one.first().cmp(other.first()));
+        self.pace = Pace::default();
         let maps_environment = cache.has_deadlines();
         self.automorphisms.iter_mut().for_each(|automorphism| automorphism.begin(initial));
         self.images =
@@ -52,39 +62,52 @@ impl Orbits {
         (self.followed, self.judged) = (0, None);
     }
 
-    /// Extends the automorphisms to everything that was computed, and removes those that do not map
-    /// runs to runs or violations to violations. If any was removed, the search has to start again.
+    /// Extends the automorphisms to everything that was computed, up to the next pause. Removes
+    /// those that do not map runs to runs or violations to violations.
     pub(crate) fn learn<P: Process>(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
         collapsed: &mut CollapsedStates,
         observer: &mut dyn Observer<P>,
-    ) {
-        self.follow(usize::MAX, cache, observer);
+    ) -> Learned {
+        if !self.follow(usize::MAX, cache, observer) {
+            return Learned::Part;
+        }
         if self.rejected.is_empty() {
             self.judge(observer.rules());
         }
-        if self.rejected.is_empty() && !self.images.learn(&self.automorphisms, cache, collapsed) {
+        if !self.rejected.is_empty() {
+            return Learned::Refuted;
+        }
+        let learned = self.images.learn(&self.automorphisms, cache, collapsed, &mut self.pace);
+        if learned == Learned::Refuted {
             self.keep(|_| Err(Rejection::Message));
         }
+        learned
     }
 
     /// Lets all automorphisms map the first `steps` process steps, and removes those that fail.
-    pub(crate) fn follow<P: Process>(
+    /// Returns false at a pause.
+    pub(super) fn follow<P: Process>(
         &mut self,
         steps: usize,
         cache: &mut TransitionCache<'_, P>,
         observer: &mut dyn Observer<P>,
-    ) {
+    ) -> bool {
         if self.followed == 0 {
             self.keep(|automorphism| automorphism.offer(cache));
         }
         // Following a step can compute others.
         while self.followed < steps.min(cache.step_count()) {
+            if self.pace.take_pause() {
+                return false;
+            }
             let step = OutcomeId::new(self.followed as u32);
+            self.pace.count(self.automorphisms.len());
             self.keep(|automorphism| automorphism.follow(step, cache, observer));
             self.followed += 1;
         }
+        true
     }
 
     /// Adds the images of the missing steps among some jobs, which [`Self::follow`] will need.
@@ -101,9 +124,9 @@ impl Orbits {
         }
     }
 
-    /// The number of automorphisms, with the rejected ones that were not taken.
-    pub(super) fn tested(&self) -> usize {
-        self.automorphisms.len() + self.rejected.len()
+    /// Whether automorphisms were removed and not yet taken.
+    pub(super) fn has_rejected(&self) -> bool {
+        !self.rejected.is_empty()
     }
 
     /// Takes the automorphisms that were removed.
@@ -111,18 +134,39 @@ impl Orbits {
         std::mem::take(&mut self.rejected)
     }
 
-    /// Goes through the nodes and messages from the last one, and removes the automorphisms that
-    /// move each, until at most `max` automorphisms are left.
-    pub(crate) fn choose(
-        &mut self,
-        max: usize,
-        elements: impl DoubleEndedIterator<Item = MessageId>,
-    ) {
-        for last in elements.rev() {
-            if self.automorphisms.len() > max {
-                self.automorphisms.retain(|automorphism| automorphism.first()[last] == last);
-            }
+    /// The size of the group in use, with the identity.
+    pub(super) fn order(&self) -> usize {
+        self.automorphisms.len() + 1
+    }
+
+    /// The sizes of the groups that can be used: one for each extent.
+    pub(super) fn orders(&self) -> Vec<usize> {
+        let all = || self.automorphisms.iter().chain(&self.spare);
+        let extents: BTreeSet<_> = all().map(|automorphism| automorphism.extent).collect();
+        let order = |extent| 1 + all().filter(|it| it.extent <= extent).count();
+        extents.into_iter().map(order).collect()
+    }
+
+    /// Uses the largest group of at most that size. A search has to begin again with it.
+    pub(super) fn use_group(&mut self, order_max: usize) {
+        self.automorphisms.append(&mut self.spare);
+        let mut extents: Vec<_> = self.automorphisms.iter().map(|it| it.extent).collect();
+        extents.sort_unstable();
+        // The identity takes one place.
+        if let Some(excess) = extents.get(order_max - 1) {
+            self.spare.extend(self.automorphisms.extract_if(.., |it| it.extent >= *excess));
         }
+        self.spare.iter_mut().for_each(Automorphism::forget_images);
+        self.images = Images::default();
+    }
+
+    /// Whether the automorphisms in use form a group with the identity.
+    pub(super) fn are_group(&self) -> bool {
+        let all: BTreeSet<_> = self.automorphisms.iter().map(Automorphism::first).collect();
+        self.automorphisms.iter().all(|one| {
+            let mut others = self.automorphisms.iter().filter(|it| it.first() != one.first());
+            all.contains(&one.inverse()) && others.all(|other| all.contains(&one.without(other)))
+        })
     }
 
     /// Keeps the automorphisms that pass a test.

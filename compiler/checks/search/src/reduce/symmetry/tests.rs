@@ -128,7 +128,7 @@ fn what_must_not_happen_at_one_node_is_found_there() {
 fn there_are_not_too_many_mirrors() {
     let system = system(ring(&[1; 9], false, Network::RELIABLE));
     let mut symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
-    assert!(symmetry.orbits.automorphisms.len() <= USED_MAX);
+    assert!(symmetry.orbits.automorphisms.len() < ORDER_MAX);
     let options = Options { states_max: Some(500), ..Options::SAFE };
     let reduction = Reduction { symmetry: Some(&mut symmetry), ..Reduction::NONE };
     let go_on = &mut |_: &_| ControlFlow::Continue(());

@@ -206,9 +206,9 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         found.map_break(End::Limit)
     }
 
-    /// The memory that the visited states leave to the caches, in bytes.
+    /// The memory that the visited states and the images leave to the caches, in bytes.
     pub(super) fn room(&self) -> u64 {
-        self.options.memory_max_bytes.saturating_sub(self.visited.bytes())
+        self.options.memory_max_bytes.saturating_sub(self.visited.bytes() + self.images_bytes())
     }
 
     /// Ends the search if the caches have outgrown their room. A single entry can be large.

@@ -6,6 +6,7 @@ use evc_runtime::Process;
 
 use super::{End, Search};
 use crate::reduce::symmetry::Symmetry;
+use crate::reduce::symmetry::pace::Learned;
 use crate::report::Limit;
 use crate::space::packed::PackedState;
 use crate::space::steps::ahead::Job;
@@ -19,10 +20,18 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let mut initial = PackedState::default();
         self.collapsed.unfold(&self.visited.row(self.first), &mut initial);
         symmetry.orbits.begin(&initial, &self.cache);
-        while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
-            symmetry.orbits.begin(&initial, &self.cache);
+        loop {
+            match symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
+                Learned::All => break,
+                Learned::Part => {}
+                Learned::Refuted => symmetry.orbits.begin(&initial, &self.cache),
+            }
         }
-        self.symmetry = Some(symmetry).filter(|symmetry| !symmetry.orbits.automorphisms.is_empty());
+        if symmetry.orbits.automorphisms.is_empty() {
+            self.unused_symmetry = Some(symmetry).filter(|symmetry| symmetry.has_larger_group());
+        } else {
+            self.symmetry = Some(symmetry);
+        }
         if self.symmetry.is_some() {
             self.cache.keep_actions();
         }
@@ -36,13 +45,41 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.cache.compute_ahead(jobs);
     }
 
-    /// Extends the automorphisms to the new entries, and ends the search if one is wrong.
+    /// Extends the automorphisms to the new entries. Ends the search if one is wrong, or if their
+    /// images exceed a limit or their share.
     pub(super) fn learn_images(&mut self) -> ControlFlow<End> {
-        let Some(symmetry) = &mut self.symmetry else { return ControlFlow::Continue(()) };
-        if symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
-            ControlFlow::Continue(())
-        } else {
-            ControlFlow::Break(End::Limit(Limit::Misled))
+        while let Some(symmetry) = &mut self.symmetry {
+            match symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
+                Learned::All => break,
+                Learned::Refuted => return ControlFlow::Break(End::Limit(Limit::Misled)),
+                Learned::Part => {
+                    self.regroup()?;
+                    self.check_room(self.room())?;
+                    self.watch_work()?;
+                }
+            }
         }
+        ControlFlow::Continue(())
+    }
+
+    /// Ends the search if it has to begin again with another group of automorphisms.
+    pub(super) fn regroup(&mut self) -> ControlFlow<End> {
+        let symmetry = self.symmetry.as_mut().or(self.unused_symmetry.as_mut());
+        let parts =
+            || self.cache.step_count() as u64 + self.collapsed.components_and_uncached_steps();
+        match symmetry.is_some_and(|it| it.regroup(self.coverage.transitions, parts)) {
+            true => ControlFlow::Break(End::Limit(Limit::Misled)),
+            false => ControlFlow::Continue(()),
+        }
+    }
+
+    /// The work for the images, as a number of states.
+    pub(super) fn images_work(&self) -> u64 {
+        self.symmetry.as_ref().map_or(0, |symmetry| symmetry.work())
+    }
+
+    /// The memory of the images, in bytes.
+    pub(super) fn images_bytes(&self) -> u64 {
+        self.symmetry.as_ref().map_or(0, |symmetry| symmetry.orbits.bytes())
     }
 }

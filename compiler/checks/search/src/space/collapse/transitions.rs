@@ -28,6 +28,11 @@ impl CollapsedStates {
         self.work
     }
 
+    /// The number of components, and of the steps that the cache has not kept.
+    pub(crate) fn components_and_uncached_steps(&self) -> u64 {
+        self.columns.iter().map(|column| column.len() as u64).sum::<u64>() + self.uncached_steps
+    }
+
     /// Computes a missing cache entry.
     pub(crate) fn compute<P: Process>(
         &mut self,
@@ -152,7 +157,7 @@ impl CollapsedStates {
             row.remove(at + 1);
             row
         };
-        if state.boots() {
+        if state.boots() && !cache.is_boot_postponed(node, row, observer) {
             let mut booted = row.to_vec();
             booted[0] = NodeState::new(state.process(), false).number();
             let boot = MessageId::boot(node);
@@ -241,6 +246,7 @@ impl CollapsedStates {
             let actions = Actions { cache: cache.interned(), collapsed: self };
             let steps = steps.unwrap_or_else(|| actions.steps(node, process));
             let steps = steps.map(|steps| {
+                self.uncached_steps += steps.len() as u64;
                 found.extend(steps.into_iter().map(|step| match step {
                     Step::Known(transition) => transition,
                     Step::New(new) => self.uncached_action(node, row, *new, cache, observer),

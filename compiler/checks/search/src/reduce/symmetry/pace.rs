@@ -1,0 +1,47 @@
+//! Counts the images that a search computes, and interrupts their computation at intervals.
+//!
+//! One new step can have a hundred new images, each of which has images again. So the search has to
+//! check its limits in between.
+
+/// The number of images after which the search checks its limits.
+const IMAGES_FOR_PAUSE: u64 = 1 << 14;
+
+/// How far the images have caught up with the steps and components of a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Learned {
+    /// Each step and each component has its images.
+    All,
+    /// The computation has paused, and the next call continues it.
+    Part,
+    /// An automorphism is wrong, so the search has to begin again.
+    Refuted,
+}
+
+/// The count of the images of a search.
+#[derive(Default)]
+pub(crate) struct Pace {
+    images: u64,
+    /// The count at the last pause.
+    paused_at: u64,
+}
+
+impl Pace {
+    /// The number of images of steps and components so far.
+    pub(crate) fn images(&self) -> u64 {
+        self.images
+    }
+
+    /// Counts further images.
+    pub(super) fn count(&mut self, images: usize) {
+        self.images += images as u64;
+    }
+
+    /// Returns whether a pause is due, and begins the next interval if so.
+    pub(super) fn take_pause(&mut self) -> bool {
+        let is_due = self.images >= self.paused_at + IMAGES_FOR_PAUSE;
+        if is_due {
+            self.paused_at = self.images;
+        }
+        is_due
+    }
+}

@@ -1,0 +1,43 @@
+//! Postpones the boots of vacant nodes: those whose process exists only for the observer.
+//!
+//! Each boot can happen at any time, so it doubles the states. If it changes nothing and nobody
+//! sees it, its only effect is that the node can receive messages. In each run it can then wait
+//! until a message is in flight to the node, or be left out. No run gets longer by that.
+
+use evc_runtime::Process;
+
+use super::{Effect, Outcome, TransitionCache};
+use crate::ids::{MessageId, NodeId, NodeState, messages};
+use crate::model::Delays;
+use crate::observer::Observer;
+
+impl<P: Process> TransitionCache<'_, P> {
+    /// From now on, postpones these boots, unless something else waits for them: time, a lie, or
+    /// the end of a run.
+    pub(crate) fn postpone_vacant_boots(&mut self) {
+        let network = self.system.network;
+        self.postpones_vacant_boots = network.delays == Delays::Any
+            && !network.expects
+            && !self.has_deadlines()
+            && !self.has_lies();
+    }
+
+    /// Whether a component that has still to boot gets no transition for that.
+    pub(crate) fn is_boot_postponed(
+        &mut self,
+        node: NodeId,
+        component: &[u32],
+        observer: &mut dyn Observer<P>,
+    ) -> bool {
+        let is_vacant = self.postpones_vacant_boots && self.system.is_vacant(self.loc(node));
+        if !is_vacant || messages(component).next().is_some() {
+            return false;
+        }
+        let before = NodeState::of(component).process();
+        let step = self.step_outcome(before, MessageId::boot(node), observer);
+        let Outcome { process, effect } = self.outcome(step.expect("a node that boots listens"));
+        let Effect { flights, facts, labels, fault } = &**effect;
+        let is_silent = flights.is_empty() && facts.is_empty() && labels.is_empty();
+        is_silent && fault.is_none() && *process == before && self.act_count(node, before) == Ok(0)
+    }
+}
