@@ -156,6 +156,8 @@ evc_tests::test_each! {
     strong_fairness,
     suites,
     symmetry_delays,
+    #[ignore = "slow"]
+    symmetry_groups,
     timed_delays,
     unfair_actions,
     unfinished_runs,
@@ -167,6 +169,7 @@ evc_tests::test_each! {
     upgraded_states,
     upgrades,
     upgrades_combined,
+    vacant_nodes,
     vacuity,
     #[ignore = "slow"]
     vacuity_with_reductions,

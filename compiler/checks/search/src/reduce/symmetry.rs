@@ -195,14 +195,21 @@ impl<P: Process> Symmetry<P> {
         self.orbits.pace.images() / IMAGES_FOR_STATE
     }
 
-    /// Chooses the group again, if a search has grown enough. `parts` counts its local steps and
-    /// components. Returns whether the search has to begin again with another group.
-    pub(crate) fn regroup(&mut self, transitions: u64, parts: impl FnOnce() -> u64) -> bool {
-        let images = self.orbits.pace.images();
-        let share = self.share.as_mut().filter(|share| share.is_due(images, transitions));
-        let Some(share) = share.filter(|_| !self.orbits.has_rejected()) else { return false };
+    /// Whether a search with so many transitions has grown enough to choose its group again.
+    pub(crate) fn is_choice_due(&self, transitions: u64) -> bool {
+        let is_due = |share: SymmetryShare| share.is_due(self.orbits.pace.images(), transitions);
+        self.share.is_some_and(is_due) && !self.orbits.has_rejected()
+    }
+
+    /// Chooses the group again. `parts` is the number of local steps and components of the search,
+    /// and `sample` has some of its latest states. Returns whether the group has changed.
+    pub(crate) fn regroup(&mut self, transitions: u64, parts: u64, sample: &[Vec<u32>]) -> bool {
+        let share = self.share.as_mut().expect("a choice is due");
         let order = self.orbits.order();
-        let measured = Measured { order, images, parts: parts(), transitions };
+        let images = self.orbits.pace.images();
+        let orbits: usize = sample.iter().map(|row| self.orbits.images.orbit_size(row)).sum();
+        let orbit = orbits.div_ceil(sample.len());
+        let measured = Measured { order, images, parts, transitions, orbit };
         let chosen = share.choose(measured, &self.orbits.orders());
         if chosen != order {
             self.orbits.use_group(chosen);

@@ -362,10 +362,9 @@ fn symmetry_renames_locations_in_values() {
     let tally = compare(0..PROTOCOLS, "symmetry", SYMMETRY);
     assert_eq!(tally.differences, 0, "see above");
     for verdict in [relations::VERIFIED, relations::VIOLATED] {
-        assert!(
-            tally.verdicts.contains_key(&format!("{}: {verdict}", symmetry::WHOLE)),
-            "{tally:?}"
-        );
+        for group in [symmetry::WHOLE, symmetry::SMALLER] {
+            assert!(tally.verdicts.contains_key(&format!("{group}: {verdict}")), "{tally:?}");
+        }
     }
     assert!(tally.verdicts.contains_key(symmetry::PLACED), "{tally:?}");
 }

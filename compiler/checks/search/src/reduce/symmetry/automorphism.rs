@@ -244,14 +244,20 @@ impl Automorphism {
         let (process, message) = cache.made(number);
         let node = cache.destination(message);
         let message = self.message(message).ok_or(Rejection::Message)?;
+        let after = cache.outcome(number).process;
+        // A process gets its image together with those of its actions, unless it is the initial one.
+        let is_initial = cache.fresh(node).is_some_and(|fresh| fresh.process() == after);
+        let has_offers = self.processes[node].get(after).is_some() && !is_initial;
         let image = self.processes[node]
             .get(process)
             .and_then(|process| cache.step_outcome(process, message, observer))
             .filter(|image| self.join(node, cache.outcome(number), cache.outcome(*image), cache))
             .ok_or(Rejection::Step(number))?;
         self.join_unordered(number, cache)?;
-        let [after, other] = [number, image].map(|number| cache.outcome(number).process);
-        self.join_offers(node, after, other, cache)
+        if has_offers {
+            return Ok(());
+        }
+        self.join_offers(node, after, cache.outcome(image).process, cache)
     }
 
     /// A crash takes messages off their FIFO links. Maps this form of the messages that a step

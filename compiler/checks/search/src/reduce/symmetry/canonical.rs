@@ -207,6 +207,15 @@ impl Images {
         self.component(source, component_at(row, source), automorphism)
     }
 
+    /// The number of distinct images of a state, including the state.
+    pub(crate) fn orbit_size(&self, row: &[u32]) -> usize {
+        let keeps_state = |automorphism: &usize| {
+            let mut columns = self.components.ids();
+            columns.all(|it| self.image(row, *automorphism, it) == component_at(row, it))
+        };
+        (self.count + 1) / (1 + (0..self.count).filter(keeps_state).count())
+    }
+
     /// Replaces a state by the least of its images. Returns the automorphism that produces it,
     /// unless that is the identity.
     pub(crate) fn canonicalize(&self, row: &mut [u32], buffer: &mut Vec<u32>) -> Option<usize> {

@@ -4,6 +4,9 @@
 //! local step and component. The number of these does not depend on the group, so a search with one
 //! group shows what each other group would cost.
 
+#[cfg(test)]
+mod tests;
+
 /// The share of a search that the images of its steps and components may take. The *size* of a
 /// search is the sum of its images and its transitions.
 #[derive(Clone, Copy, Debug)]
@@ -28,12 +31,18 @@ pub(crate) struct Measured {
     /// The number of its local steps and components.
     pub(crate) parts: u64,
     pub(crate) transitions: u64,
+    /// The number of states for which one of its states stands on average, at most `order`.
+    pub(crate) orbit: usize,
 }
 
 impl Measured {
     /// The images and the transitions that the search would have with a group of another size.
     fn with_order(self, order: usize) -> (u64, u64) {
-        (order as u64 * self.parts, self.transitions * self.order as u64 / order as u64)
+        let transitions = match order > self.order {
+            true => self.transitions * self.order as u64 / order as u64,
+            false => self.transitions * self.orbit as u64 / order.min(self.orbit) as u64,
+        };
+        (order as u64 * self.parts, transitions)
     }
 }
 

@@ -4,7 +4,7 @@ use evc_runtime::Send;
 
 use super::*;
 use crate::ids::LabelId;
-use crate::model::{Model, Network};
+use crate::model::{Links, Model, Network};
 use crate::observer::{BadTransition, Blind, Monitor};
 use crate::report::{Limit, Report, Verdict};
 use crate::search::breadth_first::{Options, Reduction, watch};
@@ -122,6 +122,106 @@ fn what_must_not_happen_at_one_node_is_found_there() {
         assert_eq!(found.choices.len(), 3);
         assert_eq!(symmetry.locations().len(), usize::from(nodes.len() == 3));
     }
+}
+
+#[test]
+fn crashes_on_ordered_links_keep_the_symmetry() {
+    let network = Network { links: Links::Fifo, crash: 1, ..Network::RELIABLE };
+    let system = system(ring(&[1, 1, 1], false, network));
+    let mut symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
+    let all = search(&system, &mut null_observer(), None);
+    let some = search(&system, &mut null_observer(), Some(&mut symmetry));
+    assert_eq!((all.verdict, some.verdict), (Verdict::Verified, Verdict::Verified));
+    assert_eq!(symmetry.obstacle(), None);
+    // An orbit has three states, or one.
+    let orbits = all.coverage.states.div_ceil(3)..all.coverage.states / 2;
+    assert!(orbits.contains(&some.coverage.states), "{orbits:?}, {:?}", some.coverage);
+}
+
+/// Equal nodes, each of which gets some tokens and passes them to itself.
+fn loners(nodes: u32, tokens: u32, hops: i64) -> System<Passer> {
+    let locs = || (0..nodes).map(|node| Loc::new(&format!("n{node}")));
+    let tokens_of = |to| (0..tokens).map(move |name| (to, Token { name: name as _, hops }));
+    system(Model {
+        nodes: locs().map(|next| (next, Some(Passer { next, left: None, delay_ms: 0 }))).collect(),
+        initial: locs().flat_map(tokens_of).collect(),
+        boot: None,
+        network: Network::RELIABLE,
+    })
+}
+
+#[test]
+fn exchanges_of_values_are_given_up_first() {
+    for (nodes, tokens, order) in [(5, 2, 120), (4, 2, 24), (3, 3, 48), (1, 7, 120)] {
+        let system = loners(nodes, tokens, 1);
+        let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
+        assert_eq!(symmetry.orbits.order(), order, "{nodes} nodes, {tokens} tokens");
+        assert!(symmetry.orbits.are_group());
+        assert_eq!(symmetry.obstacle(), None);
+    }
+}
+
+#[test]
+fn a_limit_ends_the_list_of_candidates_and_is_the_obstacle() {
+    let mut polls = 0;
+    let mut stop = |_| {
+        polls += 1;
+        ControlFlow::Break(())
+    };
+    let system = loners(48, 1, 1);
+    let (cache, initial) = TransitionCache::new(&system);
+    assert!(candidates::list(&cache, &initial, &mut || stop(0)).is_none());
+    let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut stop);
+    assert_eq!((symmetry.obstacle(), polls), (Some(Obstacle::Stopped), 2));
+    let symmetry = Symmetry::new(&loners(6, 1, 1), None, &mut null_observer(), &mut freely);
+    assert_eq!(symmetry.obstacle(), Some(Obstacle::Untested));
+}
+
+#[test]
+fn images_count_as_work_and_end_at_the_limit_of_memory() {
+    let system = loners(5, 1, 400);
+    let memory_max_bytes = 4 << 20;
+    let mut symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
+    let options = Options { memory_max_bytes, ..Options::SAFE };
+    let reduction = Reduction { symmetry: Some(&mut symmetry), ..Reduction::NONE };
+    let mut work = 0;
+    let mut note = |progress: &crate::report::Progress| {
+        work = progress.observer_work;
+        ControlFlow::Continue(())
+    };
+    let report = watch(&system, &mut null_observer(), reduction, &options, &mut note).unwrap();
+    assert_eq!(report.verdict, Verdict::Incomplete(Limit::Memory(memory_max_bytes)));
+    assert!(symmetry.orbits.bytes() < memory_max_bytes);
+    assert!((1..=symmetry.work()).contains(&work), "{work}");
+}
+
+#[test]
+fn the_group_follows_the_size_of_the_search_on_any_threads() {
+    let system = loners(4, 1, 40);
+    let share =
+        SymmetryShare { images_for_transition: 8, next_choice: 1, growth: 5, small_size: u64::MAX };
+    let orders = |threads| {
+        let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
+        let mut symmetry = symmetry.with_share(share);
+        let options = Options { threads, ..Options::SAFE };
+        let mut orders = Vec::new();
+        loop {
+            let is_costly = symmetry.obstacle() == Some(Obstacle::Costly);
+            assert_eq!(is_costly, symmetry.orbits.order() < 24);
+            orders.push(symmetry.orbits.order());
+            let reduction = Reduction { symmetry: Some(&mut symmetry), ..Reduction::NONE };
+            let go_on = &mut |_: &_| ControlFlow::Continue(());
+            let report = watch(&system, &mut null_observer(), reduction, &options, go_on).unwrap();
+            if report.verdict != Verdict::Incomplete(Limit::Misled) {
+                return (orders, report);
+            }
+        }
+    };
+    let (sizes, report) = orders(1);
+    assert!(matches!(sizes[..], [24, 1, .., 24]), "{sizes:?}");
+    let mut whole = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
+    assert_eq!(report, search(&system, &mut null_observer(), Some(&mut whole)));
+    assert_eq!(orders(3), (sizes, report));
 }
 
 #[test]

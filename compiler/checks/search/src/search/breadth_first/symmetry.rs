@@ -11,6 +11,9 @@ use crate::report::Limit;
 use crate::space::packed::PackedState;
 use crate::space::steps::ahead::Job;
 
+/// The number of states that show how many states each one stands for.
+const SAMPLE_STATES: usize = 64;
+
 impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     /// Lets the search use those automorphisms that hold in its first state.
     pub(super) fn enable_symmetry(&mut self, symmetry: &'a mut Symmetry<P>) {
@@ -65,9 +68,14 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     /// Ends the search if it has to begin again with another group of automorphisms.
     pub(super) fn regroup(&mut self) -> ControlFlow<End> {
         let symmetry = self.symmetry.as_mut().or(self.unused_symmetry.as_mut());
-        let parts =
-            || self.cache.step_count() as u64 + self.collapsed.components_and_uncached_steps();
-        match symmetry.is_some_and(|it| it.regroup(self.coverage.transitions, parts)) {
+        let transitions = self.coverage.transitions;
+        let Some(symmetry) = symmetry.filter(|it| it.is_choice_due(transitions)) else {
+            return ControlFlow::Continue(());
+        };
+        let parts = self.cache.step_count() as u64 + self.collapsed.components_and_uncached_steps();
+        let sample = self.level.iter().step_by(self.level.len().div_ceil(SAMPLE_STATES));
+        let sample: Vec<_> = sample.map(|state| self.visited.row(*state).to_vec()).collect();
+        match symmetry.regroup(transitions, parts, &sample) {
             true => ControlFlow::Break(End::Limit(Limit::Misled)),
             false => ControlFlow::Continue(()),
         }

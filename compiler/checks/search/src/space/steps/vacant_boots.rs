@@ -1,7 +1,7 @@
 //! Postpones the boots of vacant nodes: those whose process exists only for the observer.
 //!
-//! Each boot can happen at any time, so it doubles the states. If it changes nothing and nobody
-//! sees it, its only effect is that the node can receive messages. In each run it can then wait
+//! Each boot can happen at any time, so it doubles the states. If it sends nothing, nobody sees it
+//! and no action follows, it only lets the node receive messages. In each run it can then wait
 //! until a message is in flight to the node, or be left out. No run gets longer by that.
 
 use evc_runtime::Process;
@@ -38,6 +38,11 @@ impl<P: Process> TransitionCache<'_, P> {
         let Outcome { process, effect } = self.outcome(step.expect("a node that boots listens"));
         let Effect { flights, facts, labels, fault } = &**effect;
         let is_silent = flights.is_empty() && facts.is_empty() && labels.is_empty();
-        is_silent && fault.is_none() && *process == before && self.act_count(node, before) == Ok(0)
+        // A crash could follow the boot without any message, and must then find the same process.
+        let may_crash = self.system.network.crash > 0 && self.may_crash(node);
+        is_silent
+            && fault.is_none()
+            && (*process == before || !may_crash)
+            && self.act_count(node, *process) == Ok(0)
     }
 }
