@@ -89,7 +89,7 @@ pub(crate) const fn symmetry_share(thresholds: &Thresholds) -> SymmetryShare {
         images_for_transition: 8,
         next_choice: thresholds.local_steps.saturating_mul(IMAGES_FOR_LOCAL_STEP),
         growth: GROWTH,
-        small_size: 2 * THRESHOLDS.local_steps * IMAGES_FOR_LOCAL_STEP,
+        small_size: THRESHOLDS.local_steps * IMAGES_FOR_LOCAL_STEP,
     }
 }
 

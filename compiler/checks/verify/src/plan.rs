@@ -609,6 +609,8 @@ impl<'a> Plan<'a> {
             found.map(|found| self.whole.record(found.network, &found.choices)).transpose()?;
         let confirmed = confirm(run.as_slice(), u64::MAX, 1).and_then(|_| {
             let searches = [Some(findings.coverage), findings.liveness_coverage].into_iter();
+            // When the time is over, only the least sample is compared.
+            let searches = searches.filter(|_| !self.whole.supervisor.is_over());
             let transitions = searches.flatten().map(|coverage| coverage.transitions).sum();
             let confirm =
                 || confirm(&recordings, affordable_work(transitions), self.whole.bounds.threads);

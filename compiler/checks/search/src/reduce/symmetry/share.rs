@@ -17,7 +17,7 @@ pub struct SymmetryShare {
     pub next_choice: u64,
     /// The factor by which a search grows between two choices.
     pub growth: u64,
-    /// The size up to which a new beginning costs little. A larger search changes its group only if
+    /// The size below which a new beginning costs little. A larger search changes its group only if
     /// that halves its cost.
     pub small_size: u64,
 }
@@ -65,7 +65,7 @@ impl SymmetryShare {
             images + self.images_for_transition * transitions
         };
         let chosen = orders.iter().copied().filter(is_within).max().unwrap_or(1);
-        let is_worthwhile = size <= self.small_size || 2 * cost(chosen) <= cost(measured.order);
+        let is_worthwhile = size < self.small_size || 2 * cost(chosen) <= cost(measured.order);
         if is_worthwhile { chosen } else { measured.order }
     }
 }
