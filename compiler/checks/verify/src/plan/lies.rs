@@ -61,6 +61,11 @@ impl Plan<'_> {
             // A search with other places is discarded at a limit, so new lies would be in vain.
             return Ok(false);
         }
+        let is_full = matches!(self.findings.limit.get(), Some((Limit::Memory(_), _)));
+        if is_cut && (is_full || self.whole.supervisor.is_over()) && liars.lying().gap().is_some() {
+            // A new list takes time and memory, and no claim holds with the present one either.
+            return Ok(false);
+        }
         liars.hear(&self.gathered.values().messages)?;
         let NewLies { trials, searches, .. } = &mut self.new_lies;
         let count = if is_trial { trials } else { searches };
