@@ -14,6 +14,7 @@ mod open_keys;
 mod prelude;
 mod proofs;
 mod protocols;
+pub mod quorums;
 mod relays;
 mod renaming;
 mod rust;

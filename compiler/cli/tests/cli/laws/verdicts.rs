@@ -39,6 +39,7 @@ mod options;
 mod oracle;
 mod pairs;
 mod provers;
+mod quorums;
 mod reductions;
 mod relations;
 mod restarts;
@@ -72,6 +73,7 @@ const UPGRADES: Comparison =
 const RESTARTS: Comparison =
     Comparison { generate: evc_random::restarting, compare: restarts::check };
 const REDUCTIONS: Comparison = Comparison { generate: reducible, compare: reductions::compare };
+const QUORUMS: Comparison = Comparison { generate: quorums::protocol, compare: quorums::compare };
 const SYMMETRY: Comparison =
     Comparison { generate: evc_random::located::located, compare: symmetry::compare };
 const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
@@ -207,6 +209,7 @@ mod first_seed {
         invariants: INVARIANTS,
         laws: FIRST_LAW,
         monitors: MONITORS,
+        quorums: QUORUMS,
         reductions: REDUCTIONS,
         residuals: RESIDUALS,
         restarts: RESTARTS,
@@ -353,6 +356,25 @@ fn reductions_of_large_searches_change_no_verdict() {
             let word = format!("{reduction}: {verdict}");
             assert!(tally.verdicts.contains_key(&word), "{word}: {tally:?}");
         }
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn searches_of_quorums_agree_with_an_explorer_of_their_own() {
+    use quorums::{EXACT, FAULT, LATE_MESSAGES, RESTARTS, SATURATION, SHORTEST, VACUOUS};
+    let tally = compare(0..4 * PROTOCOLS, "quorums", QUORUMS);
+    assert_eq!(tally.differences, 0, "see above");
+    let is_frequent = |word: &str| tally.verdicts.get(word).is_some_and(|count| *count >= 3);
+    for feature in
+        [SATURATION, RESTARTS, LATE_MESSAGES, "global invariant", "invariant", "guarantee"]
+    {
+        for verdict in [relations::VERIFIED, relations::VIOLATED] {
+            assert!(is_frequent(&format!("{feature}: {verdict}")), "{feature}: {tally:#?}");
+        }
+    }
+    for word in [EXACT, FAULT, SHORTEST, &format!("guarantee: {VACUOUS}")] {
+        assert!(is_frequent(word), "{word}: {tally:#?}");
     }
 }
 
@@ -590,6 +612,15 @@ fn laws_of_deadlines_for_long() {
 #[ignore = "campaign"]
 fn reductions_for_long() {
     compare_for_long("reductions-for-long", REDUCTIONS);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn quorums_for_long() {
+    // Each of its searches has to end, so there is no limit in time.
+    let tally = compare(campaign::seeds(4 * PROTOCOLS), "quorums-for-long", QUORUMS);
+    println!("{tally:#?}");
+    assert_eq!(tally.differences, 0, "see above");
 }
 
 #[test]
