@@ -41,8 +41,8 @@ pub struct Explored {
     pub occurring: BTreeSet<String>,
     /// Whether a node can restart.
     pub has_restarts: bool,
-    /// Whether some process state needs a message that its receiver could have ignored earlier.
-    pub has_late_messages: bool,
+    /// Whether each run to a fault needs a message that its receiver would have ignored earlier.
+    pub has_late_fault: bool,
 }
 
 /// A claim with its true verdict.
@@ -53,6 +53,8 @@ pub struct Expected {
     pub form: &'static str,
     /// Its verdict, if steps may fault.
     pub truth: Truth,
+    /// Whether each violation needs a message that its receiver would have ignored earlier.
+    pub is_late: bool,
 }
 
 /// The verdict on a claim.
@@ -64,6 +66,13 @@ pub enum Truth {
     Held,
     /// A shortest run that violates it has this length.
     Violated(usize),
+}
+
+impl Truth {
+    /// The length of a shortest violating run, if there is one.
+    pub fn distance(self) -> Option<usize> {
+        if let Self::Violated(distance) = self { Some(distance) } else { None }
+    }
 }
 
 impl Quorums {
@@ -84,20 +93,19 @@ impl Quorums {
         let hasty = Graph::explore(model, Ignored::Dropped, STATES_MAX)?;
         let claims = claims::draw(model, &graph, &hasty, rng);
         let shown = if once_in(3, rng) { Vec::new() } else { shown_states(model, &graph, rng) };
-        let expected = |(number, claim): (usize, &Claim)| Expected {
-            name: text::claim_name(number, claim),
-            form: claim.form(),
-            truth: claim.truth(&graph),
+        let expected = |(number, claim): (usize, &Claim)| {
+            let truth = claim.truth(&graph);
+            let is_late = truth.distance().is_some() && claim.truth(&hasty).distance().is_none();
+            Expected { name: text::claim_name(number, claim), form: claim.form(), truth, is_late }
         };
-        let faults = graph.steps.iter().filter(|step| step.outcome.faults);
         Some(Explored {
             protocol: text::protocol(model, &claims, &shown),
             states: graph.edges.len(),
             claims: claims.iter().enumerate().map(expected).collect(),
-            fault: faults.map(|step| step.distance).min(),
+            fault: graph.nearest_fault(),
             occurring: occurring(model, &graph, &shown),
             has_restarts: model.has_restarts(),
-            has_late_messages: hasty.vectors.len() < graph.vectors.len(),
+            has_late_fault: graph.nearest_fault().is_some() && hasty.nearest_fault().is_none(),
         })
     }
 }

@@ -67,7 +67,7 @@ pub enum Claim {
     Agree([Events; 2]),
     /// At a node, an event of the first kind has a smaller number than a later one of the second.
     Ordered([Events; 2]),
-    /// A refinement: the numbers of these events never fall in the order of the run.
+    /// A refinement: the numbers of these events rise in the order of the run.
     Refines(Events),
 }
 
@@ -115,9 +115,9 @@ impl Claim {
                 let compared = event.second.filter(|_| earlier != 0);
                 (marks | bit(event.first) << shift, compared.map(|number| earlier >> number != 0))
             }),
-            Self::Refines(events) => on_runs(graph, [events, events], |last, event| {
+            Self::Refines(events) => on_runs(graph, [events, events], |least, event| {
                 let number = event.first.map(u16::from);
-                (number.unwrap_or(last), number.map(|number| number < last))
+                (number.map_or(least, |number| number + 1), number.map(|number| number < least))
             }),
         }
     }
@@ -217,9 +217,9 @@ pub fn draw(model: &Model, graph: &Graph, hasty: &Graph, rng: &mut Rng) -> Vec<C
         drawing.never(),
         Claim::Preceded([drawing.received(), drawing.received()]),
     ];
-    claims.push(match drawing.rng.below(5) {
-        0 | 1 => Claim::Agree([drawing.events(), drawing.events()]),
-        2 | 3 => Claim::Ordered([drawing.received(), drawing.received()]),
+    claims.push(match drawing.rng.below(3) {
+        0 => Claim::Agree([drawing.events(), drawing.events()]),
+        1 => Claim::Ordered([drawing.received(), drawing.received()]),
         _ => Claim::Refines(drawing.received()),
     });
     claims

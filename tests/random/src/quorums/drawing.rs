@@ -42,7 +42,7 @@ pub fn model(rng: &mut Rng) -> Model {
     if drawing.once_in(3) {
         drawing.add_restarts();
     }
-    for _ in 0..drawing.pick(&[0, 1, 1, 1, 2, 2, 3]) {
+    for _ in 0..drawing.pick(&[0, 1, 1, 2, 2, 2, 3, 3]) {
         drawing.add_late_rule();
     }
     if drawing.once_in(4) {
@@ -264,6 +264,10 @@ impl Drawing<'_> {
             self.add_source_of_notes();
         }
         let mut guard = vec![self.later_state()];
+        if self.model.notices_restarts && self.once_in(3) {
+            // Often only a restart leads to such a state.
+            guard = vec![AtMost(Constant(self.pick(&[1, 3])), field(Mark))];
+        }
         match self.rng.below(6) {
             0 => guard.push(self.later_state()),
             1 => guard.push(Less(Number, field(Round))),
@@ -291,7 +295,7 @@ impl Drawing<'_> {
         let rules = self.model.rules.iter().enumerate();
         let senders = rules.filter(|(_, rule)| rule.kind != Kind::Note && changes_state(rule));
         let senders: Vec<usize> = senders.map(|(at, _)| at).collect();
-        if self.once_in(3) {
+        if self.once_in(2) {
             let number = self.model.first.len() as u8 % 4;
             let note = |to| Message { to, kind: Kind::Note, number, peer: 0 };
             let notes = self.some_nodes().into_iter().map(note);

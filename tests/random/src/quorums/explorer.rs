@@ -105,6 +105,11 @@ struct Explorer<'m> {
 }
 
 impl Graph {
+    /// The length of a shortest run that ends in a fault.
+    pub fn nearest_fault(&self) -> Option<usize> {
+        self.steps.iter().filter(|step| step.outcome.faults).map(|step| step.distance).min()
+    }
+
     /// The graph of a model, unless it has more than `states_max` states.
     pub fn explore(model: &Model, ignored: Ignored, states_max: usize) -> Option<Self> {
         let mut explorer = Explorer {

@@ -27,10 +27,10 @@ let voters n (s : Node) = map-get {| |} n s.votes ;;
 const REFINED: &str = r"specification g
 parameter place : Loc
 action step : Int
-process Last = \slf. 0
-  on step slf n last = n ;;
-enable step from (\slf. \last. {n | n in [0; 1; 2; 3], last <= n}) o Last'memory ;;
-main Last @ {place}
+process Least = \slf. 0
+  on step slf n least = n + 1 ;;
+enable step from (\slf. \least. {n | n in [0; 1; 2; 3], least <= n}) o Least'memory ;;
+main Least @ {place}
 ";
 
 /// The protocol of a model. A process has an output for each of the `shown` states that it enters.

@@ -362,19 +362,18 @@ fn reductions_of_large_searches_change_no_verdict() {
 #[test]
 #[ignore = "slow"]
 fn searches_of_quorums_agree_with_an_explorer_of_their_own() {
-    use quorums::{EXACT, FAULT, LATE_MESSAGES, RESTARTS, SATURATION, SHORTEST, VACUOUS};
-    let tally = compare(0..4 * PROTOCOLS, "quorums", QUORUMS);
+    use quorums::{EXACT, FAULT, LATE, LATE_FAULT, LATE_WITH_RESTARTS, RESTARTS, SATURATION};
+    use relations::{VERIFIED, VIOLATED};
+    let tally = compare(0..6 * PROTOCOLS, "quorums", QUORUMS);
     assert_eq!(tally.differences, 0, "see above");
-    let is_frequent = |word: &str| tally.verdicts.get(word).is_some_and(|count| *count >= 3);
-    for feature in
-        [SATURATION, RESTARTS, LATE_MESSAGES, "global invariant", "invariant", "guarantee"]
-    {
-        for verdict in [relations::VERIFIED, relations::VIOLATED] {
-            assert!(is_frequent(&format!("{feature}: {verdict}")), "{feature}: {tally:#?}");
-        }
+    let mut words = [EXACT, FAULT, LATE_FAULT, quorums::SHORTEST].map(str::to_owned).to_vec();
+    for feature in [SATURATION, RESTARTS, "global invariant", "invariant", "guarantee"] {
+        words.extend([VERIFIED, VIOLATED].map(|verdict| format!("{feature}: {verdict}")));
     }
-    for word in [EXACT, FAULT, SHORTEST, &format!("guarantee: {VACUOUS}")] {
-        assert!(is_frequent(word), "{word}: {tally:#?}");
+    words.extend([LATE, LATE_WITH_RESTARTS, "refinement"].map(|it| format!("{it}: {VIOLATED}")));
+    words.push(format!("guarantee: {}", quorums::VACUOUS));
+    for word in words {
+        assert!(tally.verdicts.get(&word).is_some_and(|count| *count >= 3), "{word}: {tally:#?}");
     }
 }
 
@@ -618,7 +617,7 @@ fn reductions_for_long() {
 #[ignore = "campaign"]
 fn quorums_for_long() {
     // Each of its searches has to end, so there is no limit in time.
-    let tally = compare(campaign::seeds(4 * PROTOCOLS), "quorums-for-long", QUORUMS);
+    let tally = compare(campaign::seeds(6 * PROTOCOLS), "quorums-for-long", QUORUMS);
     println!("{tally:#?}");
     assert_eq!(tally.differences, 0, "see above");
 }

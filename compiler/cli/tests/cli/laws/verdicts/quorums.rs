@@ -19,7 +19,9 @@ use super::verification::Verification;
 /// The words for what a comparison has had. Most are followed by a verdict.
 pub const SATURATION: &str = "saturation";
 pub const RESTARTS: &str = "restarts";
-pub const LATE_MESSAGES: &str = "late messages";
+pub const LATE: &str = "a late message";
+pub const LATE_WITH_RESTARTS: &str = "a late message, with restarts";
+pub const LATE_FAULT: &str = "a fault by a late message";
 pub const FAULT: &str = "a fault";
 pub const SHORTEST: &str = "a shortest run";
 pub const VACUOUS: &str = "vacuous";
@@ -27,6 +29,9 @@ pub const EXACT: &str = "exactly what never happens";
 
 /// The options of all searches. No limit is reached, and no random run can hide a mistake.
 const OPTIONS: [&str; 6] = ["--search", "breadth", "--max-states", "1000000", "--memory", "512"];
+
+/// The number of searches for a violation that needs a message which was once ignored.
+const LATE_SEARCHES: u64 = 3;
 
 /// The reductions, with their names for `--without`.
 const REDUCTIONS: [(ReductionKind, &str); 5] = [
@@ -42,24 +47,40 @@ pub fn protocol(rng: &mut Rng) -> Protocol {
     Quorums::draw(rng).protocol()
 }
 
-/// Compares a search without claims, one for each claim, and one for several claims.
+/// Compares searches without claims, for single claims, and for several claims.
 pub fn compare(case: &Case) -> Compared<Vec<String>> {
     let rng = &mut Rng::new(case.seed);
     let Some(explored) = Quorums::draw(rng).explore(rng) else { return Ok(Vec::new()) };
+    let is_late = explored.has_late_fault || explored.claims.iter().any(|claim| claim.is_late);
+    // Small protocols without late messages are frequent, and leave little to reductions.
+    if !is_late && explored.states < 100 && rng.below(4) > 0 {
+        return Ok(Vec::new());
+    }
     let case = case.variant(Input::new(explored.protocol.clone()), "claims");
     let verification = Verification::new(&case, &OPTIONS)?;
     let usual = verification.scope.bounds.reductions.clone();
     let mut searches = Searches { case: &case, explored: &explored, verification, usual };
     let mut words = vec![format!("states: under 10^{}", explored.states.ilog10() + 1)];
-    words.extend(searches.compare(&[], Faults::Violations, rng)?);
+    for _ in 0..if explored.has_late_fault { LATE_SEARCHES } else { 1 } {
+        words.extend(searches.compare(&[], Faults::Violations, rng)?);
+    }
     for claim in &explored.claims {
-        // A fault would end most searches before they have decided their claim.
-        let is_allowed = match explored.fault {
-            Some(_) => claim.form == "refinement" || rng.below(8) > 0,
-            None => rng.below(8) == 0,
+        // A wrong reduction mostly loses a violation. A search that finds none costs more, because
+        // the definition confirms its steps.
+        let count = match claim.truth {
+            Truth::Violated(_) if claim.is_late => LATE_SEARCHES,
+            Truth::Violated(_) => 1,
+            Truth::Held | Truth::Vacuous => u64::from(rng.below(3) == 0),
         };
-        let faults = if is_allowed { Faults::Allowed } else { Faults::Violations };
-        words.extend(searches.compare(&[claim], faults, rng)?);
+        for _ in 0..count {
+            // A fault would end most searches before they have decided their claim.
+            let is_allowed = match explored.fault {
+                Some(_) => claim.form == "refinement" || rng.below(8) > 0,
+                None => rng.below(8) == 0,
+            };
+            let faults = if is_allowed { Faults::Allowed } else { Faults::Violations };
+            words.extend(searches.compare(&[claim], faults, rng)?);
+        }
     }
     let several = explored.claims.iter().filter(|it| it.form != "refinement" && rng.below(3) == 0);
     words.extend(searches.compare(&several.collect::<Vec<_>>(), Faults::Allowed, rng)?);
@@ -141,10 +162,7 @@ impl Searches<'_> {
         fault: Option<usize>,
         findings: &Findings,
     ) -> Compared<Vec<String>> {
-        let distances = claims.iter().filter_map(|claim| match claim.truth {
-            Truth::Violated(distance) => Some(distance),
-            Truth::Held | Truth::Vacuous => None,
-        });
+        let distances = claims.iter().filter_map(|claim| claim.truth.distance());
         let nearest = distances.chain(fault).min();
         let mut words = Vec::new();
         match (nearest, &findings.found, findings.conclusion()) {
@@ -158,7 +176,8 @@ impl Searches<'_> {
                 if found.claim.is_none() && fault.is_none() {
                     return Err("a step faults, which none should".to_owned());
                 }
-                words.extend(found.claim.is_none().then(|| FAULT.to_owned()));
+                let word = if self.explored.has_late_fault { LATE_FAULT } else { FAULT };
+                words.extend(found.claim.is_none().then(|| word.to_owned()));
                 words.extend(is_shortest.then(|| SHORTEST.to_owned()));
             }
             (None, None, Conclusion::Verified | Conclusion::Vacuous) => {
@@ -185,7 +204,8 @@ impl Searches<'_> {
                 (claim.form, true),
                 (SATURATION, findings.remarks.is_saturated),
                 (RESTARTS, self.explored.has_restarts),
-                (LATE_MESSAGES, self.explored.has_late_messages),
+                (LATE, claim.is_late),
+                (LATE_WITH_RESTARTS, claim.is_late && self.explored.has_restarts),
             ];
             let present = features.into_iter().filter(|(_, is_present)| *is_present);
             words.extend(present.map(|(feature, _)| format!("{feature}: {verdict}")));
