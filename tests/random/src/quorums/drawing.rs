@@ -7,7 +7,7 @@ use super::model::Field::{Mark, Phase, Round};
 use super::model::Term::{Constant, Next, Number, Voters};
 use super::model::Test::{At, AtMost, Equal, Less, NotAt};
 use super::model::{
-    Client, Duplicates, Effect, Field, Kind, Message, Model, Rule, Target, Term, Test,
+    Client, Duplicates, Effect, Field, Kind, Message, Model, Rule, Target, Term, Test, VALUES,
 };
 use super::{once_in, pick};
 
@@ -260,8 +260,11 @@ impl Drawing<'_> {
     fn add_late_rule(&mut self) {
         let kind =
             self.pick(&[Kind::Note, Kind::Note, Kind::Note, Kind::Ask, Kind::Vote, Kind::Commit]);
-        if kind == Kind::Note {
-            self.add_source_of_notes();
+        let is_first = kind == Kind::Note && self.once_in(2);
+        if is_first {
+            self.add_first_notes();
+        } else if kind == Kind::Note {
+            self.add_sender_of_notes();
         }
         let mut guard = vec![self.later_state()];
         if self.model.notices_restarts && self.once_in(3) {
@@ -275,8 +278,9 @@ impl Drawing<'_> {
             _ => {}
         }
         let effects = match self.rng.below(9) {
-            0 | 1 => vec![Fault],
-            2 => vec![Output(Kind::Told, self.pick(&[Number, field(Phase), field(Mark)]))],
+            0 => vec![Fault],
+            5..=7 if is_first => vec![Fault],
+            1 | 2 => vec![Output(Kind::Told, self.pick(&[Number, field(Phase), field(Mark)]))],
             3 if kind != Kind::Note => {
                 self.add_receiver_of_notes();
                 vec![send(Kind::Note, self.pick(&[Target::Peer, Target::Leader]), Number)]
@@ -289,24 +293,26 @@ impl Drawing<'_> {
         self.model.rules.insert(at, Rule { kind, guard, effects });
     }
 
-    /// Lets a `note` be in flight from the start, or be sent by some rule.
-    fn add_source_of_notes(&mut self) {
+    /// Lets some notes be in flight from the start.
+    fn add_first_notes(&mut self) {
+        let number = self.model.first.len() as u8 % VALUES;
+        let nodes =
+            if self.once_in(2) { (0..self.model.nodes).collect() } else { self.some_nodes() };
+        let note = |to| Message { to, kind: Kind::Note, number, peer: 0 };
+        self.model.first.extend(nodes.into_iter().map(note));
+    }
+
+    /// Lets some rule also send a note.
+    fn add_sender_of_notes(&mut self) {
         let changes_state = |rule: &Rule| rule.effects.iter().any(|it| matches!(it, Set(..)));
         let rules = self.model.rules.iter().enumerate();
         let senders = rules.filter(|(_, rule)| rule.kind != Kind::Note && changes_state(rule));
         let senders: Vec<usize> = senders.map(|(at, _)| at).collect();
-        if self.once_in(2) {
-            let number = self.model.first.len() as u8 % 4;
-            let note = |to| Message { to, kind: Kind::Note, number, peer: 0 };
-            let notes = self.some_nodes().into_iter().map(note);
-            self.model.first.extend(notes);
-        } else {
-            let to = self.pick(&[Target::Own, Target::Leader, Target::Peer, Target::Others]);
-            let number = self.pick(&[Number, Constant(1), field(Round)]);
-            let note = Effect::Send { kind: Kind::Note, to, number, names_sender: self.once_in(2) };
-            let sender = self.pick(&senders);
-            self.model.rules[sender].effects.push(note);
-        }
+        let to = self.pick(&[Target::Own, Target::Leader, Target::Peer, Target::Others]);
+        let number = self.pick(&[Number, Constant(1), field(Round)]);
+        let note = Effect::Send { kind: Kind::Note, to, number, names_sender: self.once_in(2) };
+        let sender = self.pick(&senders);
+        self.model.rules[sender].effects.push(note);
     }
 
     fn add_receiver_of_notes(&mut self) {

@@ -370,7 +370,8 @@ fn searches_of_quorums_agree_with_an_explorer_of_their_own() {
     for feature in [SATURATION, RESTARTS, "global invariant", "invariant", "guarantee"] {
         words.extend([VERIFIED, VIOLATED].map(|verdict| format!("{feature}: {verdict}")));
     }
-    words.extend([LATE, LATE_WITH_RESTARTS, "refinement"].map(|it| format!("{it}: {VIOLATED}")));
+    let violated = [LATE, LATE_WITH_RESTARTS, quorums::SYMMETRY, "refinement"];
+    words.extend(violated.map(|it| format!("{it}: {VIOLATED}")));
     words.push(format!("guarantee: {}", quorums::VACUOUS));
     for word in words {
         assert!(tally.verdicts.get(&word).is_some_and(|count| *count >= 3), "{word}: {tally:#?}");

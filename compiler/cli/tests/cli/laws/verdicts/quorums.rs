@@ -18,6 +18,7 @@ use super::verification::Verification;
 
 /// The words for what a comparison has had. Most are followed by a verdict.
 pub const SATURATION: &str = "saturation";
+pub const SYMMETRY: &str = "symmetry";
 pub const RESTARTS: &str = "restarts";
 pub const LATE: &str = "a late message";
 pub const LATE_WITH_RESTARTS: &str = "a late message, with restarts";
@@ -190,6 +191,7 @@ impl Searches<'_> {
                 ));
             }
         }
+        let symmetry = findings.remarks.symmetry.as_ref();
         for (claim, judgement) in claims.iter().zip(&findings.claims) {
             let verdict = match (&judgement.status, claim.truth) {
                 (Status::Held(_), Truth::Held) => VERIFIED,
@@ -203,6 +205,7 @@ impl Searches<'_> {
             let features = [
                 (claim.form, true),
                 (SATURATION, findings.remarks.is_saturated),
+                (SYMMETRY, symmetry.is_some_and(|it| it.starts_with("symmetry"))),
                 (RESTARTS, self.explored.has_restarts),
                 (LATE, claim.is_late),
                 (LATE_WITH_RESTARTS, claim.is_late && self.explored.has_restarts),
@@ -231,7 +234,10 @@ impl Searches<'_> {
         {
             return Err(format!("`{}` never happens, but a run has it", header(message)));
         }
-        if !unreached.is_certain || findings.remarks.alone.is_some() {
+        // The findings on a refinement do not say whether its local analysis has succeeded.
+        let refines = findings.claims.iter().any(|it| matches!(it.claim, Claim::Refinement(_)));
+        let may_be_analysed = refines && self.verification.scope.bounds.local_max != Some(0);
+        if !unreached.is_certain || findings.remarks.alone.is_some() || may_be_analysed {
             return Ok(false);
         }
         let mut declared = (0..headers.len() as u32).map(MessageId);
