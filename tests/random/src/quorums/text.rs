@@ -82,7 +82,8 @@ fn code(model: &Model) -> String {
     let bit = |node| format!("(if set-has {} all then {} else 0)", parameter(node), 1 << node);
     format!(
         "let bits (all : Loc Set) = {} ;;\n\
-         let weight n = if n = 0 then 64 else if n = 1 then 1024 else if n = 2 then 16384 else 262144 ;;\n\
+         let weight n =\n  \
+         if n = 0 then 64 else if n = 1 then 1024 else if n = 2 then 16384 else 262144 ;;\n\
          let code (s : Node) =\n  \
          map-fold (\\sum. \\n. \\all. sum + weight n * bits all) \
          (s.round + 4 * s.phase + 16 * s.mark) s.votes ;;\n",

@@ -121,8 +121,11 @@ impl Searches<'_> {
             let Bounds { thresholds, local_max, .. } = self.verification.scope.bounds;
             let command = self.case.command(&options);
             let names: Vec<_> = claims.iter().map(|claim| &claim.name).collect();
-            format!("{names:?}: {difference}\n  with {thresholds:?} and the local limit {local_max:?}:\n  \
-                 {command}\n  without claims:")
+            format!(
+                "{names:?}: {difference}\n  \
+                 with {thresholds:?} and the local limit {local_max:?}:\n  \
+                 {command}\n  without claims:"
+            )
         })
     }
 
