@@ -78,8 +78,11 @@
 //!   transitions (E. Clarke et al., 1996).
 //! - `reduce/saturation`: a state with more messages in flight stands for one with fewer (A.
 //!   Finkel, Ph. Schnoebelen, 2001).
-//! - `reduce/transactions`: with liars, the internal steps of a node count as one with its next
-//!   visible step (R. Lipton, 1975).
+//! - `reduce/transactions`: the internal steps of a node count as one with its next visible step
+//!   (R. Lipton, 1975).
+//! - `space/steps/idle`: a message that its receiver ignores is dropped, and the search tests that
+//!   later states ignore it too.
+//! - `reduce/late`: decides when a search uses the last three, and when it gives one up.
 //! - `lies`: a lie is a message that arrives without having been sent (D. Dolev, A. Yao, 1983).
 //! - `search/strategies`: depth first, random walks and swarms (G. Holzmann, R. Joshi, A. Groce,
 //!   2011).
@@ -130,9 +133,10 @@ pub use observer::{BadTransition, Blind, Monitor, MonitorState, Observer, StateJ
 pub use property::{Faults, Invariant, Predicate};
 pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;
+pub use reduce::late::{LateBudget, LateReductions, LateRules};
 pub use reduce::precedence::always_preceded;
 pub use reduce::reachability::{GivenUp, LocalReachability};
-pub use reduce::saturation::Saturation;
+pub use reduce::saturation::obstacle_to_saturation;
 pub use reduce::symmetry::{Obstacle, Symmetry};
 pub use report::{
     Counterexample, Coverage, Limit, Progress, Report, Unrepeatable, Verdict, Violation,

@@ -405,6 +405,11 @@ impl Monitor {
         rules.map_or(0, |rules| rules.sets.len() + rules.ends.len() + rules.bad_transitions.len())
     }
 
+    /// Whether a label changes no mark, stage or observed state, and is no bad transition.
+    pub(crate) fn never_reads(&self, label: LabelId) -> bool {
+        !self.has_stages && self.rules_of(label) == 0 && !self.is_visible(&[label])
+    }
+
     /// A mark and all marks that can lead to it.
     pub(crate) fn leading_to(&self, mark: usize) -> BTreeSet<usize> {
         let mut found = BTreeSet::from([mark]);

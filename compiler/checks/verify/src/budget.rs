@@ -77,6 +77,10 @@ pub(crate) const THRESHOLDS: Thresholds = Thresholds {
     saturation_states: 10_000,
 };
 
+/// The searches that are discarded because they have dropped a needed message, as a percentage of
+/// the last of them. Beyond it, a search keeps all messages.
+pub(crate) const DISCARDED_PERCENT: u64 = 400;
+
 /// The length of a search that lacks marks, by its length at the last new residual. The search has
 /// to be repeated, but new residuals come in bursts, and each burst could cost another repetition.
 pub(crate) const LACKING_MARKS: Share = Share::percent(150).at_least(20_000);

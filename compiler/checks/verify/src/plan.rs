@@ -56,9 +56,6 @@ const TRIAL_WITH_LIARS: u64 = 100_000;
 /// more, the invariants get a trial of their own: the classes of the other claims may be endless.
 const TRIAL_OF_INVARIANTS: u64 = 10_000;
 
-/// How often a search in transactions is corrected before it gives way to one in single steps.
-const CORRECTIONS_MAX: usize = 8;
-
 /// Why refinements and claims about states are not judged with `[verify.forget]`.
 const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
 
@@ -204,8 +201,6 @@ struct Shared {
     safety: Option<Safety>,
     /// The coverage of the trial that has given way to the current round.
     trial: Option<Coverage>,
-    /// How often a reduction was corrected.
-    corrections: usize,
 }
 
 impl<'a> Plan<'a> {
@@ -330,7 +325,7 @@ impl<'a> Plan<'a> {
             // The states of a search in transactions may be within the limit.
             Some(max) if max <= states => {
                 let is_side_task = self.liars.as_ref().is_some_and(Liars::have_other_places);
-                (self.task().has_transactions() && !is_side_task).then_some(max)
+                (self.task().has_transactions_with_liars() && !is_side_task).then_some(max)
             }
             _ => Some(states),
         });
@@ -519,16 +514,8 @@ impl<'a> Plan<'a> {
 
     /// Adds the round that repeats another one.
     fn repeat(&mut self, round: Round, reason: Reason) {
-        let has_transactions = self.task().has_transactions();
-        self.shared.corrections += usize::from(reason == Reason::Corrected);
         let method = match (reason, round.method) {
-            (Reason::ManyStates, _) if has_transactions => Method::Transactions,
-            (Reason::Corrected, Method::Transactions)
-                if self.shared.corrections >= CORRECTIONS_MAX =>
-            {
-                Method::Reduced
-            }
-            (Reason::ManyStates | Reason::NoTransactions, _) => Method::Reduced,
+            (Reason::ManyStates, _) => Method::Reduced,
             (Reason::Shorter, _) => Method::AllOrders,
             (Reason::AnyRun, _) => Method::Strategy(Strategy::Swarm, 0),
             // The search for a run to another violation is over.

@@ -1,7 +1,7 @@
 //! Saturation: a state with more messages in flight stands for one with fewer.
 //!
-//! If timers repeat messages, most states differ only in which of these are in flight. A state
-//! *covers* another if both have the same processes, budgets, timing and stage, and it has
+//! Most states differ only in which repeated messages, stale messages and requests are left. A
+//! state *covers* another if both have the same processes, budgets, timing and stage, and it has
 //! all messages of the other (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
 //! everywhere!", 2001). A step is *invisible* if it does not fault, is no bad transition, and
 //! changes neither the marks of its state nor the stage. There are two rules for invisible steps:
@@ -53,19 +53,8 @@ use crate::model::{Delays, Links, Network};
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::system::System;
 
-#[cfg(test)]
-mod tests;
-
 /// The number of messages in flight to one node above which they count as piling up.
 const MESSAGES_MAX: usize = 256;
-
-/// The state of the reduction, which lasts from one search to the next.
-pub struct Saturation {
-    /// The number of visited states at which a search begins again with the rules; 0 once one has.
-    states_min: u64,
-    /// The effect of the rules on the last search.
-    pruning: Pruning,
-}
 
 /// The effect of the rules on some states.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -79,66 +68,20 @@ pub(crate) enum Pruning {
     PileUp,
 }
 
-impl Saturation {
-    /// Why the rules are unsound for a search with that limit of depth, if they are.
-    pub fn obstacle<P: Process>(
-        system: &System<P>,
-        depth_max: Option<u32>,
-    ) -> Option<&'static str> {
-        let Network { links, delays, expects, .. } = system.network;
-        let obstacles = [
-            (links != Links::Unordered, "links keep their order"),
-            (delays != Delays::Any, "delays are timed"),
-            (expects, "messages have to arrive"),
-            (system.has_lies(), "there are liars"),
-            (depth_max.is_some(), "the depth is limited"),
-        ];
-        obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
-    }
-
-    /// Prepares the reduction, if it is sound and the network [repeats](Network::repeats) messages.
-    /// A search that ends within `states_min` states does not use it, so a near violation needs no
-    /// second search. A larger one begins again: the states that it has visited would lead to many
-    /// that others cover.
-    pub fn new<P: Process>(
-        system: &System<P>,
-        depth_max: Option<u32>,
-        states_min: u64,
-    ) -> Option<Self> {
-        (system.network.repeats() && Self::obstacle(system, depth_max).is_none())
-            .then_some(Self { states_min, pruning: Pruning::Nothing })
-    }
-
-    /// Whether it has left out steps in the last search that had it.
-    pub fn is_used(&self) -> bool {
-        self.pruning == Pruning::Steps
-    }
-
-    /// Prepares the reduction for another search. Returns `None` if messages have piled up.
-    pub(crate) fn begin(&mut self) -> Option<&mut Self> {
-        (self.pruning != Pruning::PileUp).then(|| {
-            self.pruning = Pruning::Nothing;
-            self
-        })
-    }
-
-    /// Whether the rules apply to the current search.
-    pub(crate) fn applies(&self) -> bool {
-        self.states_min == 0
-    }
-
-    /// Records the effect of the rules on the last states, of so many visited ones. Returns whether
-    /// the search has to begin again, with the rules or without them.
-    pub(crate) fn record(&mut self, pruning: Pruning, states: u64) -> bool {
-        self.pruning = self.pruning.max(pruning);
-        let is_due = states >= self.states_min && self.apply_now();
-        is_due || pruning == Pruning::PileUp
-    }
-
-    /// Lets the rules apply. Returns whether they did not before, so that the search begins again.
-    pub(crate) fn apply_now(&mut self) -> bool {
-        std::mem::take(&mut self.states_min) > 0
-    }
+/// Says why saturation is unsound for a search with that limit of depth, if it is.
+pub fn obstacle_to_saturation<P: Process>(
+    system: &System<P>,
+    depth_max: Option<u32>,
+) -> Option<&'static str> {
+    let Network { links, delays, expects, .. } = system.network;
+    let obstacles = [
+        (links != Links::Unordered, "links keep their order"),
+        (delays != Delays::Any, "delays are timed"),
+        (expects, "messages have to arrive"),
+        (system.has_lies(), "there are liars"),
+        (depth_max.is_some(), "the depth is limited"),
+    ];
+    obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
 }
 
 /// Applies the rules to the successors of the state `row`, which begin at `start`. `is_ignored`
@@ -204,7 +147,7 @@ fn compare(one: &[u32], other: &[u32], collapsed: &CollapsedStates) -> Option<Or
 }
 
 /// The same for two components of a node, whose messages are sorted.
-fn compare_components(one: &[u32], other: &[u32]) -> Option<Ordering> {
+pub(crate) fn compare_components(one: &[u32], other: &[u32]) -> Option<Ordering> {
     let order = one.len().cmp(&other.len());
     let [less, more] = if order.is_lt() { [one, other] } else { [other, one] };
     let mut messages = more[1..].iter();

@@ -9,8 +9,13 @@
 //!
 //! If the last step would have the same effect without one of the internal steps, that internal
 //! step can be postponed further. So a transaction has only the internal steps that it needs. This
-//! matters most with liars, who can tell each node anything at any time.
+//! matters most for nodes that collect quorums, and with liars, who can tell each node anything at
+//! any time.
+//!
+//! With saturation, a step that only uses up a message or a request is no part of any transaction:
+//! the state before it covers the state after it.
 
+use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
@@ -21,14 +26,19 @@ use indexmap::IndexMap;
 use crate::ids::{ComponentId, EventId, LabelId, NodeId};
 use crate::lies::Fact;
 use crate::observer::{Monitor, Observer};
+use crate::reduce::saturation::compare_components;
 use crate::report::Limit;
-use crate::space::collapse::{CollapsedStates, Missing, MissingEntry, Successors};
+use crate::space::collapse::{CollapsedStates, Event, Missing, MissingEntry, Successors};
 use crate::space::component::LocalTransition;
+use crate::space::kind::Kind;
 use crate::space::steps::TransitionCache;
 
 /// The maximum work for the components that internal steps reach from one component. A process can
 /// take infinitely many internal steps, and each can leave one more message in its component.
 const INTERNAL_MAX: u64 = 1 << 14;
+
+/// The number of local transitions that are examined in the time of one state.
+const STEPS_FOR_STATE: u64 = 16;
 
 /// Whether the search for these components goes on after it has taken so many bytes.
 pub(crate) type GoesOn<'a> = dyn FnMut(u64) -> ControlFlow<Limit> + 'a;
@@ -70,6 +80,10 @@ pub(crate) struct Transactions {
     ignored: BTreeMap<LabelId, usize>,
     /// The number of changes to the monitor's rules that are taken into account.
     changes: usize,
+    /// Whether the search also has saturation, so that steps to covered states are left out.
+    saturates: bool,
+    /// The number of local transitions that the searches for transactions have looked at.
+    examined_steps: u64,
     bytes: u64,
 }
 
@@ -84,6 +98,16 @@ struct Intermediate {
 }
 
 impl Transactions {
+    /// Creates the empty table for a search with or without saturation.
+    pub(crate) fn new(saturates: bool) -> Self {
+        Self { saturates, ..Self::default() }
+    }
+
+    /// Returns the work of finding the transactions, as a number of states.
+    pub(crate) fn work(&self) -> u64 {
+        self.examined_steps / STEPS_FOR_STATE
+    }
+
     /// Whether a label that was ignored may matter now, because the observer has added rules.
     pub(crate) fn are_outdated(&mut self, rules: &Monitor) -> bool {
         if self.changes == rules.changes() {
@@ -157,6 +181,8 @@ impl Transactions {
             let changes = observer.rules().changes();
             let mut search = InternalSteps {
                 node,
+                saturates: self.saturates,
+                examined_steps: &mut self.examined_steps,
                 ignores,
                 learned: &self.learned.0,
                 collapsed,
@@ -192,6 +218,8 @@ impl Transactions {
 /// The search for the transactions of a component.
 struct InternalSteps<'s, 'c, P: Process> {
     node: NodeId,
+    saturates: bool,
+    examined_steps: &'s mut u64,
     ignores: &'s Ignores<'s>,
     /// The facts that liars know in some state.
     learned: &'s BTreeSet<Fact>,
@@ -219,6 +247,10 @@ impl<P: Process> InternalSteps<'_, '_, P> {
             }
             goes_on((self.collapsed.bytes() + self.cache.bytes()).saturating_sub(first_bytes))?;
             for step in self.steps(self.intermediate[at].component) {
+                *self.examined_steps += 1;
+                if self.saturates && self.only_uses_up(self.intermediate[at].component, step) {
+                    continue;
+                }
                 let facts = self.collapsed.needs(step.event).to_vec();
                 let unknown_facts: Vec<Fact> =
                     facts.iter().filter(|fact| !self.learned.contains(fact)).copied().collect();
@@ -262,18 +294,28 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         self.collapsed.known_steps(self.node, component).expect("they were computed").to_vec()
     }
 
+    /// Whether a step only uses up a message or a request, so that its source covers its result.
+    fn only_uses_up(&self, source: ComponentId, step: LocalTransition) -> bool {
+        let event = self.collapsed.event(step.event);
+        let contents = |component| self.collapsed.component(self.node, component);
+        self.collapsed.sends_nothing(event)
+            && compare_components(contents(step.after), contents(source))
+                .is_some_and(Ordering::is_le)
+            && (self.ignores)(self.observer.rules(), self.collapsed.labels(event))
+    }
+
     fn is_internal(&self, step: LocalTransition) -> bool {
         let event = self.collapsed.event(step.event);
         self.collapsed.stays_inside(event)
             && (self.ignores)(self.observer.rules(), self.collapsed.labels(event))
     }
 
-    /// The labels of the events that change nothing outside the node, among them all internal ones.
+    /// The labels of the events that send nothing, among them all that were ignored.
     fn inner_labels(&self) -> impl Iterator<Item = LabelId> {
         let steps = |it: &Intermediate| self.collapsed.known_steps(self.node, it.component);
         let steps = self.intermediate.iter().filter_map(steps).flatten();
         let events = steps.map(|step| self.collapsed.event(step.event));
-        let inside = events.filter(|event| self.collapsed.stays_inside(event));
+        let inside = events.filter(|event| self.collapsed.sends_nothing(event));
         inside.flat_map(|event| self.collapsed.labels(event)).copied()
     }
 
@@ -298,8 +340,29 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         made.collect()
     }
 
+    /// Replaces a duplicate by the delivery of its message, which commutes with the same steps. The
+    /// budget may allow no duplicate, and the observer must not see the steps that would follow
+    /// one.
+    fn delivery_for_duplicate(
+        &mut self,
+        source: ComponentId,
+        step: LocalTransition,
+    ) -> LocalTransition {
+        let Event { kind, pending, .. } = *self.collapsed.event(step.event);
+        if kind != Kind::Duplicate {
+            return step;
+        }
+        let steps = self.steps(source);
+        let delivery = steps.into_iter().find(|other| {
+            let event = self.collapsed.event(other.event);
+            event.kind == Kind::Deliver && event.pending == pending
+        });
+        delivery.expect("a message that can be duplicated can also be delivered")
+    }
+
     /// Whether a transaction has an internal step that could as well follow the last step.
     fn is_postponed(&mut self, at: usize, last: LocalTransition, needs: &[Fact]) -> bool {
+        let last = self.delivery_for_duplicate(self.intermediate[at].component, last);
         for number in 0..self.intermediate[at].from.len() {
             let (before, facts) = self.intermediate[at].from[number].clone();
             if !is_subset(&facts, needs) || !is_subset(&self.intermediate[before].needs, needs) {

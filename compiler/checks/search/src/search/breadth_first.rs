@@ -12,7 +12,8 @@ use crate::observer::{Blind, Observer};
 use crate::property::Invariant;
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
-use crate::reduce::saturation::{Pruning, Saturation};
+use crate::reduce::late::LateReductions;
+use crate::reduce::saturation::Pruning;
 use crate::reduce::symmetry::Symmetry;
 use crate::reduce::transactions::Transactions;
 use crate::report::{Coverage, Limit, Progress, Report, Unrepeatable, Violation};
@@ -30,8 +31,10 @@ use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
 use crate::system::System;
 use crate::threads::map_chunks;
+use late::Discarded;
 
 mod expansion;
+mod late;
 mod path;
 pub(crate) mod refinement;
 mod symmetry;
@@ -86,11 +89,9 @@ pub enum Orders<'a, P: Process> {
     /// leaves out equivalent orders, and the observer must not judge states. The first violating
     /// run that is found may not be the shortest.
     Reduced(Option<&'a mut Ample<P>>),
-    /// Steps that only add messages come first. The first violating run may not be the shortest.
-    Saturated(&'a mut Saturation),
-    /// The internal steps of a node count as one with its next visible step. The options must
-    /// [allow](Options::allow_transactions) that, and the search must have no symmetry.
-    Transactions,
+    /// A large search has saturation or transactions. The first violating run may not be the
+    /// shortest.
+    Late(&'a mut LateReductions),
 }
 
 impl<P: Process> Reduction<'_, P> {
@@ -140,18 +141,15 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
         search.cache.keep_idle_messages();
     }
     search.reduce(orders, symmetry);
-    let end = match search.run() {
-        ControlFlow::Continue(()) if search.are_transactions_outdated() => {
-            ControlFlow::Break(End::Limit(Limit::Misled))
-        }
-        end => end,
-    };
+    let end = search.run();
     search.report(end)
 }
 
 /// Why a search ends before it has visited everything.
 pub(super) enum End {
     Limit(Limit),
+    /// A late reduction was corrected, so the search begins again with its cached steps.
+    Corrected,
     /// The violation is in the state `at`, or at the event `last` after it.
     Violated {
         violation: Violation,
@@ -171,7 +169,9 @@ pub(super) struct Search<'a, P: Process> {
     observer: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
     symmetry: Option<&'a mut Symmetry<P>>,
-    saturation: Option<&'a mut Saturation>,
+    late: Option<&'a mut LateReductions>,
+    /// The searches that were discarded because a late reduction had to be corrected.
+    discarded: Discarded,
     witness_search: Option<WitnessSearch>,
     transactions: Option<Transactions>,
     progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
@@ -219,7 +219,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             observer,
             ample: None,
             symmetry: None,
-            saturation: None,
+            late: None,
+            discarded: Discarded::default(),
             witness_search: None,
             transactions: None,
             progress,
@@ -259,44 +260,33 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         match orders {
             Orders::All => {}
             Orders::Reduced(ample) => self.ample = ample,
-            Orders::Saturated(saturation) => self.saturation = saturation.begin(),
-            Orders::Transactions => self.transactions = Some(Transactions::default()),
+            Orders::Late(late) => self.late = Some(late),
         }
+        self.enable_late_reductions();
         self.ample.iter_mut().for_each(|ample| ample.begin());
         if let Some(symmetry) = symmetry {
             self.enable_symmetry(symmetry);
         }
     }
 
-    /// Whether the observer has added rules for labels that transactions ignore.
-    fn are_transactions_outdated(&mut self) -> bool {
-        // A witness search has rules of its own.
-        let transactions = self.transactions.as_mut().filter(|_| self.witness_search.is_none());
-        transactions.is_some_and(|known| known.are_outdated(self.observer.rules()))
-    }
-
     /// Starts a witness search for a violation, from the initial state.
     fn begin_witness_search(&mut self, goal: Goal) {
-        if !self.has_begun() {
-            return;
-        }
-        let mut row = self.visited.row(self.first).to_vec();
-        WitnessSearch::add_first_stage(&mut row, &self.collapsed);
-        self.visited = Visited::new(row.len(), 0);
         self.ample = None;
         self.symmetry = None;
-        self.saturation = None;
         self.witness_search = Some(WitnessSearch::new(goal, self.observer.rules()));
-        self.transactions = self.transactions.take().map(|_| Transactions::default());
-        self.bounds = ([0; SHARDS], [0; SHARDS]);
-        self.begin(&row);
+        // With liars, a search in single steps would not get as far as the violation.
+        if !self.cache.has_lies() {
+            self.late = None;
+        }
+        self.begin_again();
     }
 
     fn states_max(&self) -> u64 {
         self.options.states_max.unwrap_or(visited::CAPACITY).min(visited::CAPACITY)
     }
 
-    pub(super) fn run(&mut self) -> ControlFlow<End> {
+    /// Visits the states level by level.
+    fn visit_levels(&mut self) -> ControlFlow<End> {
         if !self.has_begun() {
             return ControlFlow::Break(End::Limit(Limit::States(0)));
         }
@@ -316,6 +306,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 self.make_room()?;
                 self.watch(depth)?;
                 self.explore(depth)?;
+                self.test_late_reductions()?;
             }
         }
         ControlFlow::Continue(())
@@ -349,7 +340,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Reports the progress from time to time, and ends the search if the observer asks to.
     fn watch(&mut self, depth: u32) -> ControlFlow<End> {
-        if self.witness_search.is_none() && self.observer.has_enough(self.visited.len()) {
+        if self.witness_search.is_none()
+            && self.observer.has_enough(self.discarded.states + self.visited.len())
+        {
             return ControlFlow::Break(End::Limit(Limit::Observer));
         }
         let is_due = |reported: u64| self.explored >= reported + PROGRESS_STATES;
@@ -374,7 +367,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn other_work(&self) -> u64 {
         // Each process handles each lie.
         let lies = if self.cache.has_lies() { self.cache.step_count() as u64 } else { 0 };
-        self.observer.work() + self.collapsed.work() + lies
+        self.observer.work() + self.discarded.work + self.work_for_components() + lies
     }
 
     /// Reports the progress within a batch that has become costly.
@@ -394,9 +387,6 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let sources = self.level[self.done..end].to_vec();
         if let Some(transactions) = &mut self.transactions {
             transactions.learn(&self.collapsed);
-        }
-        if self.are_transactions_outdated() {
-            return ControlFlow::Break(End::Limit(Limit::Misled));
         }
         self.visited.begin(&sources);
         self.compute_actions(&sources)?;
@@ -498,7 +488,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn fill_to_limit(&mut self, depth: u32, limit: Limit) -> ControlFlow<End> {
         let Limit::States(max) = limit else { return ControlFlow::Break(End::Limit(limit)) };
         // The successors of one state can exceed a small limit before saturation is due.
-        if self.saturation.as_mut().is_some_and(|it| it.apply_now()) {
+        if self.late.as_mut().is_some_and(|it| it.apply_now()) {
             return ControlFlow::Break(End::Limit(Limit::Misled));
         }
         let sizes = self.visited.sizes();
@@ -547,7 +537,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let pruning = prunings.fold(Pruning::Nothing, Pruning::max);
         self.is_pruned |= pruning != Pruning::Nothing;
         let states = self.visited.len();
-        let begins_again = self.saturation.as_mut().is_some_and(|it| it.record(pruning, states));
+        let begins_again = self.late.as_mut().is_some_and(|it| it.record_batch(pruning, states));
         match self.successor_batches.iter().find_map(|batch| batch.bad_step.clone()) {
             Some((at, event, violation)) => {
                 ControlFlow::Break(End::Violated { violation, at, last: Some(event) })

@@ -70,26 +70,29 @@ pub(crate) fn next<P: Process>(
 
 /// Removes messages that can no longer have an effect. Each is handled once first, so that the
 /// observer sees its observations.
+///
+/// `duplicate` names a message that is in flight only if the network's budget allows a duplicate.
+/// Perhaps no run handles it in this state, so the search assumes nothing about it.
 pub(crate) fn without_idle<P: Process>(
     mut row: Vec<u32>,
+    duplicate: Option<MessageId>,
     cache: &mut TransitionCache<'_, P>,
     observer: &mut dyn Observer<P>,
 ) -> Vec<u32> {
     let node = NodeState::of(&row);
-    if node.boots() || !cache.has_quotient() {
+    if node.boots() || !(cache.has_quotient() || cache.assumes_idle()) {
         return row;
     }
     let process = node.process();
-    let mut at = 0;
-    row.retain(|flight| {
-        at += 1;
-        let flight = MessageId::new(*flight);
-        let is_idle = at > 1 && cache.is_idle(process, flight);
-        if is_idle {
+    let mut is_idle = |flight: MessageId| {
+        if cache.is_idle(process, flight) {
             cache.step_outcome(process, flight, observer);
+            return true;
         }
-        !is_idle
-    });
+        Some(flight) != duplicate && cache.drop_if_it_seems_idle(process, flight, observer)
+    };
+    // The first number of a component is its process.
+    row.extract_if(1.., |flight| is_idle(MessageId::new(*flight))).for_each(drop);
     row
 }
 

@@ -28,10 +28,12 @@ use crate::system::{Choice, System};
 use crate::timing::{Tick, Timing, Urgency};
 use ahead::{Computed, Found, Stepped, Workers, step};
 use distinct_lies::KnownLies;
+use idle::IdleAssumptions;
 
 pub(crate) mod ahead;
 pub(crate) mod choices;
 mod distinct_lies;
+pub(crate) mod idle;
 mod labels;
 mod network;
 pub(crate) mod ticks;
@@ -159,6 +161,8 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     workers: Option<Workers<P>>,
     /// The equivalence by which states are reduced, if any.
     quotient: Option<&'a dyn Equivalence<P>>,
+    /// The messages that seem idle, if the search drops them without an equivalence.
+    idle_assumptions: Option<IdleAssumptions>,
     /// Whether idle messages stay on their FIFO links and delay those sent after them.
     keeps_idle_messages: bool,
     /// For each process and each message, its number in the equivalence, if it has one.
@@ -192,6 +196,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             ahead: Computed::new(),
             workers: None,
             quotient: None,
+            idle_assumptions: None,
             keeps_idle_messages: false,
             quotient_ids: (IdVec::default(), IdVec::default()),
         };
@@ -270,7 +275,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         is_linked && self.has_quotient() && !self.keeps_idle_messages
     }
 
-    /// Whether processes are replaced by their representatives. Otherwise no message is idle.
+    /// Whether processes are replaced by their representatives.
     pub(crate) fn has_quotient(&self) -> bool {
         self.quotient.is_some()
     }
@@ -335,6 +340,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             + self.ticks.bytes()
             + self.effects.bytes()
             + self.effects_bytes
+            + self.idle_assumptions.as_ref().map_or(0, IdleAssumptions::bytes)
     }
 
     /// Whether there is room for the next few thousand states.

@@ -20,6 +20,7 @@ use crate::observer::Visibility;
 use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
+use crate::reduce::late::{LateBudget, LateReductions, LateRules};
 use crate::reduce::precedence;
 use crate::reduce::reachability::LocalReachability;
 use crate::reduce::symmetry::Symmetry;
@@ -232,8 +233,8 @@ fn search(system: &System<Random>, rules: Monitor, mut reduction: Reduction<'_, 
     let Report { verdict, coverage } = loop {
         let orders = match &mut reduction.orders {
             Orders::Reduced(ample) => Orders::Reduced(ample.as_deref_mut()),
-            Orders::Saturated(saturation) => Orders::Saturated(saturation),
-            Orders::All | Orders::Transactions => Orders::All,
+            Orders::Late(late) => Orders::Late(late),
+            Orders::All => Orders::All,
         };
         let symmetry = reduction.symmetry.as_deref_mut();
         let own = Reduction { quotient: reduction.quotient, symmetry, orders };
@@ -405,7 +406,8 @@ fn transactions_hide_no_violation() {
         let (expected, all) = search(&system, rules.clone(), Reduction::NONE);
         let mut eye = Eye { rules, seen: BTreeSet::new() };
         let on = &mut |_: &Progress| ControlFlow::Continue(());
-        let reduction = Reduction { orders: Orders::Transactions, ..Reduction::NONE };
+        let Some(mut late) = transactions(&system) else { continue };
+        let reduction = Reduction { orders: Orders::Late(&mut late), ..Reduction::NONE };
         let report = watch(&system, &mut eye, reduction, &Options::SAFE, on);
         let report = report.expect("processes do the same again");
         let choices = match (report.verdict, expected) {
@@ -436,6 +438,13 @@ fn transactions_hide_no_violation() {
     assert!(2 * states[1] < states[0], "{states:?}");
 }
 
+/// Returns the late reductions of a search with liars, unless the network allows no transactions.
+fn transactions(system: &System<Random>) -> Option<LateReductions> {
+    let wanted = LateRules { transactions: true, ..LateRules::default() };
+    let budget = LateBudget { states_min: 0, discarded_percent: 0 };
+    LateReductions::new(system, &Options::SAFE, wanted, budget)
+}
+
 /// A monitor for a random specification of three states, in which most labels are steps.
 fn refining(rng: &mut Rng) -> Monitor {
     let mut refined = Automaton::default();
@@ -463,10 +472,11 @@ fn transactions_hide_no_refused_step() {
             continue;
         }
         let rules = refining(&mut rng);
-        let search = |transactions| {
+        let search = |has_transactions| {
             let mut eye = Eye { rules: rules.clone(), seen: BTreeSet::new() };
             let on = &mut |_: &Progress| ControlFlow::Continue(());
-            let orders = if transactions { Orders::Transactions } else { Orders::All };
+            let mut late = transactions(&system).filter(|_| has_transactions);
+            let orders = late.as_mut().map_or(Orders::All, Orders::Late);
             let reduction = Reduction { orders, ..Reduction::NONE };
             let report = refine(&system, &mut eye, reduction, &Options::SAFE, on);
             report.expect("processes do the same again")

@@ -7,18 +7,20 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_reference::Claim;
 use evc_search::{
-    Ample, Bisimulation, Delays, LabelImages, Limit, Network, Observer, Orders, Progress,
-    Reduction, Report, Saturation, Symmetry, Verdict,
+    Ample, Bisimulation, Delays, LabelImages, LateBudget, LateReductions, LateRules, Limit,
+    Network, Observer, Orders, Progress, Reduction, Report, Symmetry, Verdict,
+    obstacle_to_saturation,
 };
 
 use crate::analysis::attempts::{self, Attempt};
 use crate::analysis::exploration::{BYTES_MAX, Effort, Exploration, within};
 use crate::analysis::local::Local;
 use crate::analysis::symmetry_report;
+use crate::budget::DISCARDED_PERCENT;
 use crate::error::{Outcome, input};
 use crate::monitor::ClaimMonitor;
 use crate::plan::findings::{Reduced, Remarks};
-use crate::plan::round::{Method, Question, Round};
+use crate::plan::round::{Method, Question, Reason, Round};
 use crate::scope::bounds::{Bounds, ReductionKind};
 use crate::scope::supervisor::Meter;
 use crate::system::occurring::{Gathered, Occurring};
@@ -38,7 +40,7 @@ pub(crate) struct Reductions {
     /// The values of the local analysis for these two, if the task needs all values.
     analysed: Option<Occurring>,
     symmetry: Option<Symmetry<DifferentialProcess>>,
-    saturation: Option<Saturation>,
+    late: Option<LateReductions>,
     /// Whether the local analysis has given up each time.
     is_unanalysed: bool,
     /// The next attempt at it, if there is one.
@@ -65,24 +67,29 @@ impl Reductions {
         // count as one for a refinement can send different values, which liars could use.
         let crashes = (bounds.network.crash > 0).then_some("nodes restart");
         let alike = crashes.or(liars.filter(|_| round.question == Question::Refinement));
-        // Without repeated messages, saturation would leave nothing out.
-        let saturation = Saturation::obstacle(system, bounds.depth_max).or(route);
+        let saturation = obstacle_to_saturation(system, bounds.depth_max).or(route);
         let obstacles = [
             (ReductionKind::Alike, alike),
             (ReductionKind::Order, obstacle_to_order(task, round)),
             (ReductionKind::Symmetry, liars.or(route)),
-            (ReductionKind::Saturation, saturation.filter(|_| system.network().repeats())),
+            (ReductionKind::Saturation, saturation),
         ];
         let wanted = obstacles.into_iter().filter(|(kind, _)| bounds.reductions.contains(kind));
         let mut reductions = Self {
             obstacles: wanted.filter_map(|(kind, reason)| Some((kind, reason?))).collect(),
             ..Self::default()
         };
-        // A search that ends within its limit only with saturation has to get it in time.
+        let wanted = LateRules {
+            saturation: reductions.allows(bounds, ReductionKind::Saturation),
+            idle_messages: bounds.reductions.contains(&ReductionKind::Alike),
+            // With liars, transactions begin after the trial.
+            transactions: bounds.reductions.contains(&ReductionKind::Order) && liars.is_none(),
+        };
+        // A search that ends within its limit only with these reductions has to get them in time.
         let states_min = bounds.thresholds.saturation_states;
         let states_min = bounds.states_max.map_or(states_min, |max| states_min.min(max / 2));
-        reductions.saturation = Saturation::new(system, bounds.depth_max, states_min)
-            .filter(|_| reductions.allows(bounds, ReductionKind::Saturation));
+        let budget = LateBudget { states_min, discarded_percent: DISCARDED_PERCENT };
+        reductions.late = LateReductions::new(system, &bounds.options(), wanted, budget);
         reductions
     }
 
@@ -167,6 +174,11 @@ impl Reductions {
         mut analyse: impl FnMut(&mut Exploration<'_>) -> Option<A>,
     ) -> Outcome<Searching<A>> {
         let bounds = &task.bounds;
+        if round.reason == Reason::ManyStates && task.has_transactions_with_liars() {
+            let wanted = LateRules { transactions: true, ..LateRules::default() };
+            let budget = LateBudget { states_min: 0, discarded_percent: DISCARDED_PERCENT };
+            self.late = LateReductions::new(&observable.system, &bounds.options(), wanted, budget);
+        }
         let mut next = self.attempt.take_if(|_| round.method == Method::Reduced);
         let mut make = |attempt: Attempt, bytes_used: u64, meter: &mut dyn Meter| {
             let bytes = bounds.memory_max_bytes.saturating_sub(bytes_used);
@@ -213,15 +225,19 @@ impl Reductions {
         Ok(Searching::Analysed(analysis))
     }
 
+    /// Whether searches take transactions because they have liars. A search in single steps, which
+    /// would find a shorter run, is then too large.
+    pub(crate) fn has_transactions_with_liars(&self) -> bool {
+        let rules = self.late.as_ref().map(LateReductions::rules);
+        rules.is_some_and(|rules| rules.transactions && !rules.saturation)
+    }
+
     /// Those that a search with that method uses.
     fn of(&mut self, method: Method) -> Reduction<'_, DifferentialProcess> {
-        let orders = match (method, &mut self.saturation) {
-            (Method::Reduced, Some(saturation)) if self.ample.is_none() => {
-                Orders::Saturated(saturation)
-            }
+        let orders = match (method, &mut self.late) {
+            (Method::Reduced, Some(late)) if self.ample.is_none() => Orders::Late(late),
             (Method::Reduced | Method::Strategy(..), _) => Orders::Reduced(self.ample.as_mut()),
             (Method::AllOrders, _) => Orders::All,
-            (Method::Transactions, _) => Orders::Transactions,
         };
         Reduction { quotient: self.quotient.as_deref(), symmetry: self.symmetry.as_mut(), orders }
     }
@@ -249,7 +265,7 @@ impl Reductions {
             |it| symmetry_report::describe(it, task, observable, merges, states, asymmetric);
         let remarks = Remarks {
             symmetry: self.symmetry.as_ref().and_then(describe),
-            is_saturated: self.saturation.as_ref().is_some_and(Saturation::is_used),
+            is_saturated: self.late.as_ref().is_some_and(LateReductions::has_saturated),
             ..Remarks::default()
         };
         let mut obstacles = self.obstacles.clone();
@@ -257,8 +273,17 @@ impl Reductions {
         if self.is_unanalysed && bounds.local_max.is_none() {
             obstacles.extend(self.of_analysis(bounds).map(|kind| (kind, UNANALYSED)));
         }
-        let Self { is_unanalysed, states_needed, .. } = *self;
-        Reduced { remarks, obstacles, is_unanalysed, states_needed }
+        // These two have a late form, which other obstacles stop.
+        let late = self.late.as_ref().map(LateReductions::rules).unwrap_or_default();
+        if late.idle_messages {
+            obstacles.remove(&ReductionKind::Alike);
+        }
+        if late.transactions {
+            obstacles.remove(&ReductionKind::Order);
+        }
+        let discarded_states = self.late.as_ref().map_or(0, LateReductions::states_needed);
+        let states_needed = self.states_needed.max(discarded_states);
+        Reduced { remarks, obstacles, is_unanalysed: self.is_unanalysed, states_needed }
     }
 }
 

@@ -67,8 +67,6 @@ pub(crate) enum Reason {
     Analysed,
     /// A reduction of the last round was unsound or missing, and is corrected.
     Corrected,
-    /// Transactions could not give the result.
-    NoTransactions,
     /// A reduced search has found a violation, which may have a shorter run.
     Shorter,
     /// There is a violation, but a limit ended the search for a shortest run to it.
@@ -88,8 +86,6 @@ pub(crate) enum Method {
     Reduced,
     /// Breadth first, with all orders of steps, so that the first violation has a shortest run.
     AllOrders,
-    /// Breadth first, with the internal steps of each node merged into transactions.
-    Transactions,
     /// Along single runs, with that seed.
     Strategy(Strategy, u64),
 }
@@ -130,7 +126,6 @@ impl fmt::Display for Round {
             Reason::ManyStates => "; again, with the reductions for large systems",
             Reason::Analysed => "; again, with more local transitions",
             Reason::Corrected => "; again, with a corrected reduction",
-            Reason::NoTransactions => "; again, in single steps",
             Reason::Shorter => "; again, for a shortest counterexample",
             Reason::AnyRun => "; again, for any counterexample",
             Reason::Refuted => "; again, without a property that needs the causes of events",

@@ -167,9 +167,6 @@ impl Refinement {
             }
             Verdict::Verified if let Some(doubt) = steps.doubt() => Evidence::Unknown(doubt),
             Verdict::Verified => unviolated,
-            Verdict::Incomplete(Limit::Reduced) => {
-                return Ok(Ending::Again(Reason::NoTransactions));
-            }
             // The round for safety reports a fault without a run.
             Verdict::Incomplete(limit) | Verdict::Unshown(Violation::Fault(_), limit) => {
                 searched.limit = Some(meter.reason(limit));

@@ -185,14 +185,11 @@ impl Safety {
         }
         let report = match (&report.verdict, round.method) {
             (Verdict::Incomplete(Limit::Misled), _) => return Ok(Ending::Again(Reason::Corrected)),
-            (Verdict::Incomplete(Limit::Reduced) | Verdict::Unshown(..), Method::Transactions) => {
-                return Ok(Ending::Again(Reason::NoTransactions));
-            }
             (
                 Verdict::Unshown(_, Limit::Reduced)
                 | Verdict::Violated(Counterexample { is_shortest: false, .. }),
                 Method::Reduced,
-            ) => {
+            ) if !self.reductions.has_transactions_with_liars() => {
                 self.keep_pending(task, report);
                 return Ok(Ending::Again(Reason::Shorter));
             }

@@ -433,9 +433,8 @@ impl<'a> Task<'a> {
             && lies.all(|(_, needs)| network.lies == Network::ANY && needs.is_empty())
     }
 
-    /// Whether large searches use transactions, which merge the internal steps of a node with its
-    /// next visible step.
-    pub(crate) fn has_transactions(&self) -> bool {
+    /// Whether there are liars, and a search after their trial uses transactions.
+    pub(crate) fn has_transactions_with_liars(&self) -> bool {
         self.bounds.lies.is_some()
             && self.bounds.reductions.contains(&ReductionKind::Order)
             && self.obstacle_to_transactions().is_none()
@@ -449,7 +448,6 @@ impl<'a> Task<'a> {
         let obstacles = [
             (bounds.depth_max.is_some(), "the depth is limited"),
             (!is_allowed, "restarts, deadlines or `copies` make the order of steps matter"),
-            (!deployment.configuration.clients.is_empty(), "all nodes share a client's requests"),
             (has_cuts, "a cut link can lose any message"),
         ];
         obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason))

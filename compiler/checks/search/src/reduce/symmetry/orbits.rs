@@ -69,6 +69,12 @@ impl Orbits {
         }
     }
 
+    /// Forgets the images of all components, because the components get new numbers.
+    pub(crate) fn forget_components<P: Process>(&mut self, cache: &TransitionCache<'_, P>) {
+        let columns = cache.nodes() + usize::from(cache.has_deadlines());
+        self.images = Images::new(&self.automorphisms, columns);
+    }
+
     /// Lets all automorphisms map the first `steps` process steps, and removes those that fail.
     pub(crate) fn follow<P: Process>(
         &mut self,

@@ -14,7 +14,6 @@ use evc_runtime::Process;
 use super::{End, Search};
 use crate::ids::{Id as _, LabelId, NodeId};
 use crate::observer::Monitor;
-use crate::reduce::saturation::Saturation;
 use crate::report::{Limit, Progress};
 use crate::search::batches::{Deferred, SuccessorBatches};
 use crate::search::shard::StateId;
@@ -94,7 +93,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
     ) -> ControlFlow<End> {
         let room = self.room();
         let flow = self.in_bulks(sources, |search, bulk| {
-            if search.transactions.is_none() {
+            if search.transactions.is_none() || !search.cache.has_lies() {
                 let rows = bulk.iter().map(|source| search.visited.row(source.state));
                 let components = search.collapsed.unexplored(rows);
                 search.compute_ahead(search.collapsed.jobs(components, &search.cache));
@@ -166,7 +165,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             witness_search: self.witness_search.as_ref(),
             orbits: self.symmetry.as_ref().map(|symmetry| &symmetry.orbits),
             transactions: self.transactions.as_ref(),
-            saturates: self.saturation.as_deref().is_some_and(Saturation::applies),
+            saturates: self.late_rules().saturation,
         }
     }
 
@@ -203,7 +202,10 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             self.observer,
             &mut goes_on,
         );
-        found.map_break(End::Limit)
+        found.map_break(|limit| match limit {
+            Limit::Reduced => self.give_up_transactions(),
+            limit => End::Limit(limit),
+        })
     }
 
     /// The memory that the visited states leave to the caches, in bytes.

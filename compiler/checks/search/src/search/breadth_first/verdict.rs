@@ -14,13 +14,14 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
     /// The report of a search that has ended.
     pub(super) fn report(self, end: ControlFlow<End>) -> Result<Report<P::Msg>, Unrepeatable> {
         let coverage = self.coverage();
-        let is_reduced = self.ample.is_some() || self.is_pruned || self.cache.skips_idle();
+        // With liars, a run in transactions is the best that a large search can get.
+        let skips_idle = self.cache.skips_idle() && self.transactions.is_none();
+        let is_reduced = self.ample.is_some() || self.is_pruned || skips_idle;
         let verdict = match end {
             ControlFlow::Continue(()) => Verdict::Verified,
             ControlFlow::Break(End::Limit(limit)) => Verdict::Incomplete(limit),
-            ControlFlow::Break(End::Violated { violation, at, last })
-                if is_reduced && self.transactions.is_none() =>
-            {
+            ControlFlow::Break(End::Corrected) => unreachable!("the search has begun again"),
+            ControlFlow::Break(End::Violated { violation, at, last }) if is_reduced => {
                 if self.is_path_a_run(&violation) {
                     let run = self.counterexample(violation, at, last)?;
                     Verdict::Violated(Counterexample { is_shortest: false, ..run })
@@ -71,6 +72,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
                 Ok(Verdict::Violated(self.counterexample(violation, at, last)?))
             }
             ControlFlow::Break(End::Limit(limit)) => Ok(Verdict::Unshown(known, limit)),
+            ControlFlow::Break(End::Corrected) => unreachable!("the search has begun again"),
             ControlFlow::Continue(()) => Err(Unrepeatable),
         }
     }

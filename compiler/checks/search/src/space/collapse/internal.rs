@@ -1,8 +1,9 @@
 //! The properties of local transitions that transactions need.
 
 use super::{CollapsedStates, Event, Successors};
-use crate::ids::{ComponentId, EventId, Id as _, NodeId, component_at};
+use crate::ids::{ColumnId, ComponentId, EventId, Id as _, NodeId, component_at};
 use crate::lies::Fact;
+use crate::space::addition::{Addition, Change};
 use crate::space::component::LocalTransition;
 use crate::space::environment;
 
@@ -71,6 +72,16 @@ impl CollapsedStates {
     /// Whether an event changes nothing outside its node, and does not fault.
     pub(crate) fn stays_inside(&self, event: &Event) -> bool {
         event.additions.0 == event.additions.1 && !event.faults
+    }
+
+    /// Whether an event adds nothing outside its node, and does not fault. It may use up a request
+    /// that other nodes could have received instead.
+    pub(crate) fn sends_nothing(&self, event: &Event) -> bool {
+        let (first, end) = event.additions;
+        let uses_up_request = |(column, what): &(ColumnId, Addition)| {
+            *column != self.environment() && matches!(what.change(), Change::Request(_))
+        };
+        !event.faults && self.additions[first as usize..end as usize].iter().all(uses_up_request)
     }
 
     /// Whether two events of a node are for the same message, and have the same effect on others.

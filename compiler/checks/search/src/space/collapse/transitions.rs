@@ -44,7 +44,7 @@ impl CollapsedStates {
                     true if Some(component) == self.refused => row,
                     true if let Some(tick) = what.as_tick() => cache.ticked(&row, tick),
                     true => environment::after(row, what),
-                    false => without_idle(self.changed(&row, what, cache), cache, observer),
+                    false => without_idle(self.changed(&row, what, cache), None, cache, observer),
                 };
                 let after = self.number(cache, column, &after);
                 self.columns[column].add(component, what, after);
@@ -310,7 +310,8 @@ impl CollapsedStates {
         }
         let Outcome { process, effect } = cache.outcome(number);
         let (row, event) = self.follow(key, row, *process, effect, tick, cache);
-        let row = without_idle(row, cache, observer);
+        let duplicate = (kind == Kind::Duplicate).then_some(pending);
+        let row = without_idle(row, duplicate, cache, observer);
         LocalTransition { after: self.number(cache, node.column(), &row), event }
     }
 

@@ -14,11 +14,11 @@ use crate::model::{Model, Network};
 use crate::observer::{Monitor, Observer, Visibility};
 use crate::property::{Faults, Invariant};
 use crate::reduce::bisimulation::Bisimulation;
+use crate::reduce::late::{LateBudget, LateReductions, LateRules};
 use crate::reduce::reachability::LocalReachability;
-use crate::reduce::saturation::Saturation;
 use crate::reduce::symmetry::Symmetry;
 use crate::report::{Limit, Progress};
-use crate::search::breadth_first::{End, Options, Search};
+use crate::search::breadth_first::{End, Options, Orders, Search};
 use crate::state::State;
 use crate::system::System;
 use crate::tests::fixtures::{freely, overflow};
@@ -135,8 +135,10 @@ fn search(system: &System<Twin>, set: usize) -> (BTreeSet<Vec<u64>>, u64) {
     let quotient = quotient.as_ref();
     let mut symmetry =
         (set & 2 > 0).then(|| Symmetry::new(system, quotient, observer, &mut freely));
-    let mut saturation = Saturation::new(system, None, 0).filter(|_| set & 4 > 0);
     let options = Options { faults: Faults::Allowed, ..Options::SAFE };
+    let wanted = LateRules { saturation: set & 4 > 0, ..LateRules::default() };
+    let budget = LateBudget { states_min: 0, discarded_percent: 0 };
+    let mut late = LateReductions::new(system, &options, wanted, budget);
     loop {
         let found = Rc::new(RefCell::new(BTreeSet::<Vec<u64>>::new()));
         let collected = Rc::clone(&found);
@@ -146,8 +148,7 @@ fn search(system: &System<Twin>, set: usize) -> (BTreeSet<Vec<u64>>, u64) {
         })];
         let go_on = &mut |_: &Progress| ControlFlow::Continue(());
         let mut search = Search::new(system, quotient, &collect, &options, observer, go_on);
-        search.saturation = saturation.as_mut();
-        search.reduce(crate::Orders::All, symmetry.as_mut());
+        search.reduce(late.as_mut().map_or(Orders::All, Orders::Late), symmetry.as_mut());
         if let ControlFlow::Break(end) = search.run() {
             assert!(matches!(end, End::Limit(Limit::Misled)));
             continue;

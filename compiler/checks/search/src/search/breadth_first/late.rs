@@ -1,0 +1,163 @@
+//! Tests the assumptions of the late reductions during a search, and begins again if one fails.
+//!
+//! The search keeps its cache of steps then, because the steps of processes cost most, and because
+//! they show which messages are needed.
+
+use std::ops::ControlFlow;
+
+use evc_runtime::Process;
+
+use super::{End, FIRST, Search};
+use crate::reduce::late::{LateReductions, LateRules};
+use crate::reduce::transactions::Transactions;
+use crate::report::Coverage;
+use crate::search::visited::{SHARDS, Visited};
+use crate::search::witness::WitnessSearch;
+use crate::space::collapse::CollapsedStates;
+use crate::space::packed::PackedState;
+use crate::space::steps::idle::Drops;
+
+/// The factor by which a search still grows after it has dropped a needed message. Wrong drops come
+/// in bursts, and each burst would cost another beginning.
+const GROWTH_AFTER_WRONG_DROP: u64 = 3;
+
+/// The sums over the searches that were discarded.
+#[derive(Default)]
+pub(super) struct Discarded {
+    pub(super) states: u64,
+    pub(super) work: u64,
+    /// The number of states at which the present search is discarded too, if it has dropped a
+    /// needed message.
+    next_at: Option<u64>,
+}
+
+impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
+    /// Visits all states, and begins again until the late reductions need no correction.
+    pub(in crate::search) fn run(&mut self) -> ControlFlow<End> {
+        loop {
+            match self.visit_levels() {
+                ControlFlow::Continue(()) if self.discarded.next_at.is_some() => {
+                    self.weigh_wrong_drops();
+                }
+                ControlFlow::Break(End::Corrected) => {}
+                end => return end,
+            }
+            if let Some(late) = &mut self.late {
+                late.record_discarded(self.visited.len());
+            }
+            self.begin_again();
+            self.learn_images()?;
+        }
+    }
+
+    /// Returns the late reductions that the present search uses.
+    pub(super) fn late_rules(&self) -> LateRules {
+        self.late.as_deref().map(LateReductions::rules).unwrap_or_default()
+    }
+
+    /// Prepares the late reductions for a search that has explored nothing yet.
+    pub(super) fn enable_late_reductions(&mut self) {
+        let rules = self.late.as_mut().map(|late| late.begin_search()).unwrap_or_default();
+        self.transactions = rules.transactions.then(|| Transactions::new(rules.saturation));
+        // The equivalence of the local analysis already knows all idle messages.
+        if rules.idle_messages && !self.cache.has_quotient() {
+            self.cache.begin_assuming_idle();
+        } else {
+            self.cache.stop_assuming_idle();
+        }
+        self.is_pruned = rules.saturation && (rules.transactions || self.cache.assumes_idle());
+    }
+
+    /// Forgets all visited states, and adds the initial state again.
+    pub(super) fn begin_again(&mut self) {
+        if !self.has_begun() {
+            return;
+        }
+        self.discarded.states += self.visited.len();
+        self.discarded.work += self.visited.len();
+        self.discarded.work += self.transactions.as_ref().map_or(0, Transactions::work);
+        self.discarded.next_at = None;
+        let mut row = self.visited.row(self.first)[..self.collapsed.width()].to_vec();
+        if self.cache.assumes_idle() {
+            row = self.forget_components(&row);
+        }
+        let mut mark_words = self.observer.rules().initial().len();
+        if self.witness_search.is_some() {
+            WitnessSearch::add_first_stage(&mut row, &self.collapsed);
+            mark_words = 0;
+        }
+        self.visited = Visited::new(row.len(), mark_words);
+        self.bounds = ([0; SHARDS], [0; SHARDS]);
+        self.size = FIRST;
+        self.coverage = Coverage::default();
+        self.enable_late_reductions();
+        self.begin(&row);
+    }
+
+    /// Forgets all components, because they lack the messages that were dropped. Returns the new
+    /// row of the initial state.
+    fn forget_components(&mut self, first: &[u32]) -> Vec<u32> {
+        let mut initial = PackedState::default();
+        self.collapsed.unfold(first, &mut initial);
+        self.discarded.work += self.collapsed.work();
+        let (collapsed, row) = CollapsedStates::new(&self.cache, &initial);
+        self.collapsed = collapsed;
+        if let Some(symmetry) = &mut self.symmetry {
+            symmetry.orbits.forget_components(&self.cache);
+        }
+        row
+    }
+
+    /// Returns the work of the present search for components and transactions, as states.
+    pub(super) fn work_for_components(&self) -> u64 {
+        self.collapsed.work() + self.transactions.as_ref().map_or(0, Transactions::work)
+    }
+
+    /// Tests the assumptions of the late reductions after a batch.
+    pub(super) fn test_late_reductions(&mut self) -> ControlFlow<End> {
+        // A witness search has rules of its own, which do not change.
+        if self.witness_search.is_none()
+            && let (Some(transactions), Some(late)) = (&mut self.transactions, &mut self.late)
+            && transactions.are_outdated(self.observer.rules())
+        {
+            late.record_corrected_transactions();
+            return ControlFlow::Break(End::Corrected);
+        }
+        if self.count_drops()?.wrong == 0 {
+            return ControlFlow::Continue(());
+        }
+        let states = self.visited.len();
+        if states <= *self.discarded.next_at.get_or_insert(GROWTH_AFTER_WRONG_DROP * states) {
+            return ControlFlow::Continue(());
+        }
+        self.weigh_wrong_drops();
+        ControlFlow::Break(End::Corrected)
+    }
+
+    /// Tests the assumptions about idle messages in all computed steps and their images.
+    fn count_drops(&mut self) -> ControlFlow<End, Drops> {
+        loop {
+            let drops = self.cache.test_idle_assumptions(self.observer);
+            // A test caches a step, whose image may be a step that needs further tests.
+            let tested_steps = self.cache.step_count();
+            self.learn_images()?;
+            if self.cache.step_count() == tested_steps {
+                return ControlFlow::Continue(drops);
+            }
+        }
+    }
+
+    /// Lets the budget decide whether the next search still drops messages.
+    fn weigh_wrong_drops(&mut self) {
+        let drops = self.cache.test_idle_assumptions(self.observer);
+        let present = self.visited.len() + self.work_for_components();
+        let late = self.late.as_mut().expect("only a late reduction drops messages");
+        late.weigh_wrong_drops(drops, present, self.discarded.work);
+    }
+
+    /// Begins again in single steps, because a node has too many internal ones.
+    pub(super) fn give_up_transactions(&mut self) -> End {
+        self.late.as_mut().expect("transactions are a late reduction").give_up_transactions();
+        End::Corrected
+    }
+}
