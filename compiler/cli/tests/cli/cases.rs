@@ -78,6 +78,8 @@ evc_tests::test_each! {
     hidden_values,
     #[ignore = "slow"]
     large_searches,
+    #[ignore = "slow"]
+    late_reductions,
     late_sends,
     #[ignore = "slow"]
     liars_reported,

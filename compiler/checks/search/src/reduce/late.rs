@@ -164,7 +164,7 @@ impl LateReductions {
         self.rules.transactions &= self.corrections < CORRECTIONS_MAX;
     }
 
-    /// Lets later searches take single steps, because a node has too many internal ones.
+    /// Lets later searches take single steps, because transactions cost too much.
     pub(crate) fn give_up_transactions(&mut self) {
         self.rules.transactions = false;
     }

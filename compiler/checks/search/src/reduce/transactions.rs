@@ -32,13 +32,13 @@ use crate::space::collapse::{CollapsedStates, Event, Missing, MissingEntry, Succ
 use crate::space::component::LocalTransition;
 use crate::space::kind::Kind;
 use crate::space::steps::TransitionCache;
+use balance::Balance;
+
+mod balance;
 
 /// The maximum work for the components that internal steps reach from one component. A process can
 /// take infinitely many internal steps, and each can leave one more message in its component.
 const INTERNAL_MAX: u64 = 1 << 14;
-
-/// The number of local transitions that are examined in the time of one state.
-const STEPS_FOR_STATE: u64 = 16;
 
 /// Whether the search for these components goes on after it has taken so many bytes.
 pub(crate) type GoesOn<'a> = dyn FnMut(u64) -> ControlFlow<Limit> + 'a;
@@ -82,8 +82,7 @@ pub(crate) struct Transactions {
     changes: usize,
     /// Whether the search also has saturation, so that steps to covered states are left out.
     saturates: bool,
-    /// The number of local transitions that the searches for transactions have looked at.
-    examined_steps: u64,
+    balance: Balance,
     bytes: u64,
 }
 
@@ -105,7 +104,12 @@ impl Transactions {
 
     /// Returns the work of finding the transactions, as a number of states.
     pub(crate) fn work(&self) -> u64 {
-        self.examined_steps / STEPS_FOR_STATE
+        self.balance.work()
+    }
+
+    /// Whether they pay in a search that has explored so many `states` by so many `transactions`.
+    pub(crate) fn pay(&self, states: u64, transactions: u64) -> bool {
+        self.balance.pays(states, transactions)
     }
 
     /// Whether a label that was ignored may matter now, because the observer has added rules.
@@ -182,7 +186,7 @@ impl Transactions {
             let mut search = InternalSteps {
                 node,
                 saturates: self.saturates,
-                examined_steps: &mut self.examined_steps,
+                balance: &mut self.balance,
                 ignores,
                 learned: &self.learned.0,
                 collapsed,
@@ -219,7 +223,7 @@ impl Transactions {
 struct InternalSteps<'s, 'c, P: Process> {
     node: NodeId,
     saturates: bool,
-    examined_steps: &'s mut u64,
+    balance: &'s mut Balance,
     ignores: &'s Ignores<'s>,
     /// The facts that liars know in some state.
     learned: &'s BTreeSet<Fact>,
@@ -246,9 +250,14 @@ impl<P: Process> InternalSteps<'_, '_, P> {
                 return ControlFlow::Break(Limit::Reduced);
             }
             goes_on((self.collapsed.bytes() + self.cache.bytes()).saturating_sub(first_bytes))?;
-            for step in self.steps(self.intermediate[at].component) {
-                *self.examined_steps += 1;
-                if self.saturates && self.only_uses_up(self.intermediate[at].component, step) {
+            let source = self.intermediate[at].component;
+            let steps = self.steps(source);
+            if at == 0 {
+                self.balance.record_source(self.node, source, steps.len());
+            }
+            self.balance.record_passed(self.node, source, steps.len());
+            for step in steps {
+                if self.saturates && self.only_uses_up(source, step) {
                     continue;
                 }
                 let facts = self.collapsed.needs(step.event).to_vec();

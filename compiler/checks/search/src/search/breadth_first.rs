@@ -269,15 +269,12 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
     }
 
-    /// Starts a witness search for a violation, from the initial state.
+    /// Starts a witness search for a violation, from the initial state. It keeps the late
+    /// reductions.
     fn begin_witness_search(&mut self, goal: Goal) {
         self.ample = None;
         self.symmetry = None;
         self.witness_search = Some(WitnessSearch::new(goal, self.observer.rules()));
-        // With liars, a search in single steps would not get as far as the violation.
-        if !self.cache.has_lies() {
-            self.late = None;
-        }
         self.begin_again();
     }
 

@@ -102,6 +102,14 @@ impl WitnessSearch {
         !ends && !self.is_over(stage, labels, false, rules) && after == [stage]
     }
 
+    /// Whether a step with these labels leaves a stage as it is, and is not the violation.
+    pub(crate) fn keeps(&self, stage: u32, labels: &[LabelId], rules: &Monitor) -> bool {
+        match self.goal {
+            Goal::Refusal => rules.refined(stage, labels) == Some(stage),
+            _ => self.ignores(stage, labels, rules),
+        }
+    }
+
     /// Replaces `after` by the stages after an event.
     pub(crate) fn after(
         &self,

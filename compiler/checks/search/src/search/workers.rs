@@ -153,7 +153,7 @@ impl SuccessorBatch {
         let quiescent = u64::from(self.found.events.len() == start);
         if context.saturates {
             let is_ignored = |labels: &[LabelId]| match context.witness_search {
-                Some(_) => context.rules.refined(row[width - 1], labels) == Some(row[width - 1]),
+                Some(witness_search) => witness_search.keeps(row[width - 1], labels, context.rules),
                 None => context.rules.ignores(labels, context.visited.marks(source)),
             };
             let pruning = saturate(&mut self.found, start, row, context.collapsed, is_ignored);

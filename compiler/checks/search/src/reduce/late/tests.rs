@@ -245,8 +245,11 @@ fn verdicts_and_steps_are_those_of_a_search_without_them() {
             (Verdict::Violated(least), Verdict::Violated(run)) => {
                 violated += 1;
                 assert!(least.choices.len() <= run.choices.len(), "system {seed}");
+                let mut state = system.initial().clone();
+                for choice in &run.choices {
+                    state = system.take(&state, choice).expect("it can happen there").state;
+                }
             }
-            (Verdict::Violated(_), Verdict::Unshown(_, Limit::Reduced)) => violated += 1,
             (expected, verdict) => panic!("system {seed}: {verdict:?} instead of {expected:?}"),
         }
     }

@@ -26,6 +26,8 @@ const GROWTH_AFTER_WRONG_DROP: u64 = 3;
 pub(super) struct Discarded {
     pub(super) states: u64,
     pub(super) work: u64,
+    /// The number of states that they have explored.
+    explored: u64,
     /// The number of states at which the present search is discarded too, if it has dropped a
     /// needed message.
     next_at: Option<u64>,
@@ -76,6 +78,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         self.discarded.states += self.visited.len();
         self.discarded.work += self.visited.len();
         self.discarded.work += self.transactions.as_ref().map_or(0, Transactions::work);
+        self.discarded.explored = self.explored;
         self.discarded.next_at = None;
         let mut row = self.visited.row(self.first)[..self.collapsed.width()].to_vec();
         if self.cache.assumes_idle() {
@@ -123,6 +126,14 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             late.record_corrected_transactions();
             return ControlFlow::Break(End::Corrected);
         }
+        // With liars, a search in single steps has already shown itself too large.
+        let explored = self.explored - self.discarded.explored;
+        if self.late_rules().saturation
+            && let Some(transactions) = &self.transactions
+            && !transactions.pay(explored, self.coverage.transitions)
+        {
+            return ControlFlow::Break(self.give_up_transactions());
+        }
         if self.count_drops()?.wrong == 0 {
             return ControlFlow::Continue(());
         }
@@ -155,7 +166,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         late.weigh_wrong_drops(drops, present, self.discarded.work);
     }
 
-    /// Begins again in single steps, because a node has too many internal ones.
+    /// Begins again in single steps, because transactions cost too much.
     pub(super) fn give_up_transactions(&mut self) -> End {
         self.late.as_mut().expect("transactions are a late reduction").give_up_transactions();
         End::Corrected

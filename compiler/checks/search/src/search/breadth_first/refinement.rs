@@ -6,7 +6,7 @@ use evc_runtime::Process;
 
 use super::{End, Reduction, Search};
 use crate::observer::Observer;
-use crate::report::{Counterexample, Progress, Report, Unrepeatable, Verdict};
+use crate::report::{Progress, Report, Unrepeatable, Verdict};
 use crate::search::options::Options;
 use crate::search::witness::Goal;
 use crate::system::System;
@@ -40,11 +40,16 @@ pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
         {
             let coverage = search.coverage();
             // With symmetry, the path is not a run of the system.
-            let known = (!has_symmetry).then(|| search.counterexample(violation.clone(), at, last));
+            let known = if !has_symmetry {
+                Some(search.counterexample(violation.clone(), at, last)?)
+            } else if search.is_pruned {
+                search.run_with_late_reductions(Goal::Refusal, violation.clone())?
+            } else {
+                None
+            };
+            search.late = None;
             let verdict = match (search.witness_search(Goal::Refusal, violation)?, known) {
-                (Verdict::Unshown(..), Some(run)) => {
-                    Verdict::Violated(Counterexample { is_shortest: false, ..run? })
-                }
+                (Verdict::Unshown(..), Some(run)) => Verdict::Violated(run),
                 (verdict, _) => verdict,
             };
             Ok(Report { verdict, coverage })

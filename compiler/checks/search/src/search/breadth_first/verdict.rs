@@ -12,57 +12,82 @@ use crate::search::witness::Goal;
 
 impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
     /// The report of a search that has ended.
-    pub(super) fn report(self, end: ControlFlow<End>) -> Result<Report<P::Msg>, Unrepeatable> {
+    pub(super) fn report(mut self, end: ControlFlow<End>) -> Result<Report<P::Msg>, Unrepeatable> {
         let coverage = self.coverage();
-        // With liars, a run in transactions is the best that a large search can get.
-        let skips_idle = self.cache.skips_idle() && self.transactions.is_none();
-        let is_reduced = self.ample.is_some() || self.is_pruned || skips_idle;
         let verdict = match end {
             ControlFlow::Continue(()) => Verdict::Verified,
             ControlFlow::Break(End::Limit(limit)) => Verdict::Incomplete(limit),
             ControlFlow::Break(End::Corrected) => unreachable!("the search has begun again"),
-            ControlFlow::Break(End::Violated { violation, at, last }) if is_reduced => {
-                if self.is_path_a_run(&violation) {
-                    let run = self.counterexample(violation, at, last)?;
-                    Verdict::Violated(Counterexample { is_shortest: false, ..run })
-                } else {
-                    Verdict::Unshown(violation, Limit::Reduced)
-                }
-            }
             ControlFlow::Break(End::Violated { violation, at, last }) => {
-                let has_symmetry = self.symmetry.is_some();
-                let goal = match &violation {
-                    // The shortest path to the state may not have set the mark.
-                    Violation::BadTransition(bad_transition)
-                        if bad_transition.after.is_some() || has_symmetry =>
-                    {
-                        Some(Goal::BadTransition(*bad_transition))
-                    }
-                    Violation::Fault(_) if has_symmetry => Some(Goal::Fault),
-                    Violation::Illegitimate(_) if has_symmetry => Some(Goal::Illegitimate),
-                    _ => None,
-                };
-                match goal {
-                    Some(goal) => self.witness_search(goal, violation)?,
-                    None => Verdict::Violated(self.counterexample(violation, at, last)?),
-                }
+                self.verdict_with_run(violation, at, last)?
             }
         };
         Ok(Report { verdict, coverage })
     }
 
-    /// Whether the path by which the search reached a violation is a run that ends in this
-    /// violation.
-    fn is_path_a_run(&self, violation: &Violation) -> bool {
-        // Another path to the state may have set the mark. With symmetry, or if idle messages are
-        // skipped, the path is not a run of the system.
-        let is_marked = matches!(violation, Violation::BadTransition(bad) if bad.after.is_some());
-        !is_marked && self.symmetry.is_none() && !self.cache.skips_idle()
+    /// Looks for a run to the violation that the search has found.
+    fn verdict_with_run(
+        &mut self,
+        violation: Violation,
+        at: StateId,
+        last: Option<EventId>,
+    ) -> Result<Verdict<P::Msg>, Unrepeatable> {
+        // With liars, a run in transactions is the best that a large search can get.
+        let skips_idle = self.cache.skips_idle() && self.transactions.is_none();
+        let has_left_out_orders = self.ample.is_some() || skips_idle;
+        let Some(goal) = self.goal_of_witness_search(&violation) else {
+            if skips_idle {
+                return Ok(Verdict::Unshown(violation, Limit::Reduced));
+            }
+            return Ok(Verdict::Violated(self.counterexample(violation, at, last)?));
+        };
+        if has_left_out_orders {
+            return Ok(Verdict::Unshown(violation, Limit::Reduced));
+        }
+        if self.is_pruned {
+            // The caller will look for a shortest run, but that search may be far too large.
+            let run = self.run_with_late_reductions(goal, violation.clone())?;
+            return Ok(run.map_or(Verdict::Unshown(violation, Limit::Reduced), Verdict::Violated));
+        }
+        // With liars, a search in single steps would not get as far as the violation.
+        if !self.cache.has_lies() {
+            self.late = None;
+        }
+        self.witness_search(goal, violation)
     }
 
-    /// Searches for the shortest run to a violation that is known to exist.
+    /// Returns the goal of a witness search, if the path by which the search has reached a
+    /// violation may not be a run to it.
+    fn goal_of_witness_search(&self, violation: &Violation) -> Option<Goal> {
+        // With symmetry, the path jumps from states to their images.
+        let has_symmetry = self.symmetry.is_some();
+        match violation {
+            // Another path to the state may have set the mark.
+            Violation::BadTransition(bad) if bad.after.is_some() || has_symmetry => {
+                Some(Goal::BadTransition(*bad))
+            }
+            Violation::Fault(_) if has_symmetry => Some(Goal::Fault),
+            Violation::Illegitimate(_) if has_symmetry => Some(Goal::Illegitimate),
+            _ => None,
+        }
+    }
+
+    /// Searches for any run to a known violation. Returns `None` if a limit ends that search.
+    pub(super) fn run_with_late_reductions(
+        &mut self,
+        goal: Goal,
+        known: Violation,
+    ) -> Result<Option<Counterexample<P::Msg>>, Unrepeatable> {
+        Ok(match self.witness_search(goal, known)? {
+            Verdict::Violated(run) => Some(Counterexample { is_shortest: false, ..run }),
+            _ => None,
+        })
+    }
+
+    /// Searches for a run to a violation that is known to exist. Without late reductions, it is a
+    /// shortest one.
     pub(super) fn witness_search(
-        mut self,
+        &mut self,
         goal: Goal,
         known: Violation,
     ) -> Result<Verdict<P::Msg>, Unrepeatable> {
@@ -85,6 +110,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         last: Option<EventId>,
     ) -> Result<Counterexample<P::Msg>, Unrepeatable> {
         let choices = self.path(at, last).ok_or(Unrepeatable)?;
-        Ok(Counterexample { violation, choices, is_shortest: self.transactions.is_none() })
+        let is_shortest = self.transactions.is_none() && self.ample.is_none() && !self.is_pruned;
+        Ok(Counterexample { violation, choices, is_shortest })
     }
 }

@@ -1,0 +1,80 @@
+//! Estimates whether transactions pay.
+//!
+//! They save the states in which a node is between two transactions. But a state has a successor
+//! for each transaction. If a node counts to 300 in internal steps and can send at each count, it
+//! has 150 transactions in place of two steps, and still stops at each count.
+
+use std::collections::BTreeMap;
+
+use fixedbitset::FixedBitSet;
+
+use crate::ids::{ComponentId, Id as _, NodeId};
+
+/// The number of local transitions that are examined in the time of one state.
+const STEPS_FOR_STATE: u64 = 16;
+
+/// The number of steps that transactions may always cost. A small search has computed many
+/// transactions that it has not yet used.
+const STEPS_MIN: u64 = 1 << 19;
+
+/// The factor by which transactions may seem to cost more than they save, since both are estimates.
+const TOLERANCE: f64 = 3.0;
+
+/// The components of one node that the searches for transactions have met.
+#[derive(Default)]
+struct NodeComponents {
+    /// The components at which transactions begin.
+    sources: FixedBitSet,
+    /// The components at which a search in single steps would stop, too.
+    passed: FixedBitSet,
+    /// The number of searches for transactions.
+    searches: u64,
+    /// The number of single steps from the sources of these searches.
+    single_steps: u64,
+}
+
+/// The figures that show what transactions cost and save.
+#[derive(Default)]
+pub(super) struct Balance {
+    nodes: BTreeMap<NodeId, NodeComponents>,
+    /// The number of local transitions that the searches for transactions have looked at.
+    examined_steps: u64,
+}
+
+impl Balance {
+    /// Records a search for the transactions of a component that has so many `steps` of its own.
+    pub(super) fn record_source(&mut self, node: NodeId, component: ComponentId, steps: usize) {
+        let components = self.nodes.entry(node).or_default();
+        components.sources.grow_and_insert(component.index());
+        components.searches += 1;
+        components.single_steps += steps as u64;
+    }
+
+    /// Records that such a search has looked at the `steps` of a component.
+    pub(super) fn record_passed(&mut self, node: NodeId, component: ComponentId, steps: usize) {
+        self.nodes.entry(node).or_default().passed.grow_and_insert(component.index());
+        self.examined_steps += steps as u64;
+    }
+
+    /// Returns the work of finding the transactions, as a number of states.
+    pub(super) fn work(&self) -> u64 {
+        self.examined_steps / STEPS_FOR_STATE
+    }
+
+    /// Whether a search in single steps would probably cost more than this one, which has explored
+    /// so many `states` and taken so many `transactions` from them.
+    pub(super) fn pays(&self, states: u64, transactions: u64) -> bool {
+        let steps = transactions + self.examined_steps;
+        if steps <= STEPS_MIN {
+            return true;
+        }
+        // The nodes take their internal steps independently, so their savings multiply.
+        let mut single_states = states as f64;
+        let mut steps_for_state = 0.0;
+        for NodeComponents { sources, passed, searches, single_steps } in self.nodes.values() {
+            single_states *= passed.count_ones(..) as f64 / sources.count_ones(..) as f64;
+            steps_for_state += *single_steps as f64 / *searches as f64;
+        }
+        steps as f64 <= TOLERANCE * single_states * steps_for_state
+    }
+}
