@@ -79,6 +79,10 @@ pub(crate) const THRESHOLDS: Thresholds = Thresholds {
     saturation_states: 10_000,
 };
 
+/// The searches that are discarded because they have dropped a needed message, as a percentage of
+/// the last of them. Beyond it, a search keeps all messages.
+pub(crate) const DISCARDED_PERCENT: u64 = 400;
+
 /// The images that take as long as a transition of the local analysis with its claims.
 const IMAGES_FOR_LOCAL_STEP: u64 = 128;
 

@@ -86,6 +86,12 @@ impl Orbits {
         learned
     }
 
+    /// Forgets the images of all components, because the components get new numbers.
+    pub(crate) fn forget_components<P: Process>(&mut self, cache: &TransitionCache<'_, P>) {
+        let columns = cache.nodes() + usize::from(cache.has_deadlines());
+        self.images = Images::new(&self.automorphisms, columns);
+    }
+
     /// Lets all automorphisms map the first `steps` process steps, and removes those that fail.
     /// Returns false at a pause.
     pub(super) fn follow<P: Process>(

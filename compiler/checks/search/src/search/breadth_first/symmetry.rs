@@ -7,6 +7,7 @@ use evc_runtime::Process;
 use super::{End, Search};
 use crate::reduce::symmetry::Symmetry;
 use crate::reduce::symmetry::pace::Learned;
+use crate::reduce::transactions::Transactions;
 use crate::report::Limit;
 use crate::space::packed::PackedState;
 use crate::space::steps::ahead::Job;
@@ -67,8 +68,13 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Ends the search if it has to begin again with another group of automorphisms.
     pub(super) fn regroup(&mut self) -> ControlFlow<End> {
+        if self.level.is_empty() {
+            return ControlFlow::Continue(());
+        }
+        // Discarded searches have used the same images, and a group saves transactions too.
+        let in_transactions = self.transactions.as_ref().map_or(0, Transactions::work);
+        let transitions = self.coverage.transitions + self.discarded.transitions + in_transactions;
         let symmetry = self.symmetry.as_mut().or(self.unused_symmetry.as_mut());
-        let transitions = self.coverage.transitions;
         let Some(symmetry) = symmetry.filter(|it| it.is_choice_due(transitions)) else {
             return ControlFlow::Continue(());
         };
