@@ -15,6 +15,9 @@ use crate::space::steps::ahead::Job;
 /// The number of states that show how many states each one stands for.
 const SAMPLE_STATES: usize = 64;
 
+/// The usual number of transitions of a state.
+const TRANSITIONS_FOR_STATE: u64 = 8;
+
 impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     /// Lets the search use those automorphisms that hold in its first state.
     pub(super) fn enable_symmetry(&mut self, symmetry: &'a mut Symmetry<P>) {
@@ -72,7 +75,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             return ControlFlow::Continue(());
         }
         // Discarded searches have used the same images, and a group saves transactions too.
-        let in_transactions = self.transactions.as_ref().map_or(0, Transactions::work);
+        let in_transactions =
+            TRANSITIONS_FOR_STATE * self.transactions.as_ref().map_or(0, Transactions::work);
         let transitions = self.coverage.transitions + self.discarded.transitions + in_transactions;
         let symmetry = self.symmetry.as_mut().or(self.unused_symmetry.as_mut());
         let Some(symmetry) = symmetry.filter(|it| it.is_choice_due(transitions)) else {

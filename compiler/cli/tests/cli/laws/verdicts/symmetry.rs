@@ -26,7 +26,9 @@ const OPTIONS: [&str; 4] = ["--max-states", "30000", "--without", "proof"];
 /// Compares the verdicts on all claims with and without symmetry.
 pub fn compare(case: &Case) -> Compared<Vec<String>> {
     let plain = Verification::new(case, &[&OPTIONS[..], &["--without", "symmetry"]].concat())?;
-    let reduced = Verification::new(case, &OPTIONS)?;
+    // With these reductions, a search is too small for a report that names an obstacle.
+    let all_orders = ["--without", "order", "--without", "saturation"];
+    let reduced = Verification::new(case, &[&OPTIONS[..], &all_orders].concat())?;
     let mut regrouping = Verification::new(case, &OPTIONS)?;
     // This threshold also says when a search first chooses its group.
     regrouping.scope.bounds.thresholds.local_steps = case.seed % 4;
