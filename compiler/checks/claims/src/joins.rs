@@ -200,6 +200,12 @@ impl Joins {
         let Formulas { variables, reference, values, .. } = &mut self.formulas;
         let (patterns, parts) = match pattern {
             Term::Constant(own) => return (*own == values.constant(value.clone())).then_some(()),
+            // An observation has the unit in place of a field that the claim does not read.
+            Term::Variable(variable)
+                if rule.unread.contains(variable) && *value == Datum::unit() =>
+            {
+                return Some(());
+            }
             Term::Variable(variable) => {
                 let is_in_range = match &variables[variable].range {
                     Range::Few(all) => all.contains(&values.constant(value.clone())),
