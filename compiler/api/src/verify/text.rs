@@ -268,7 +268,9 @@ impl Case {
                 let disk_helps = matches!(limit, Limit::Memory(_))
                     && self.scope.bounds.disk.is_none()
                     && coverage.states >= DISK_STATES;
-                let hints = [findings.mixed.map(|_| MIXED_HINT), disk_helps.then_some(DISK_HINT)];
+                let has_visited_all = matches!(limit, Limit::Endless | Limit::Standstill);
+                let hints =
+                    [(!has_visited_all).then_some(MIXED_HINT), disk_helps.then_some(DISK_HINT)];
                 let hints: String = hints.into_iter().flatten().collect();
                 return hints + &incomplete(limit, &coverage, self.scope.bounds.network);
             }

@@ -81,7 +81,13 @@ pub(crate) const THRESHOLDS: Thresholds = Thresholds {
 /// to be repeated, but new residuals come in bursts, and each burst could cost another repetition.
 pub(crate) const LACKING_MARKS: Share = Share::percent(150).at_least(20_000);
 
-/// The work at which a search is large, so that mixed runs cost little beside it.
+/// The work at which a search is no longer small, and the work that mixed runs then get at once.
+/// That takes less than half a second, and suffices for many mistakes that are too deep for any
+/// search.
+pub(crate) const SMALL: u64 = 25_000;
+pub(crate) const FIRST_MIXED: u64 = 500_000;
+
+/// The work at which a search is large, so that further mixed runs cost little beside it.
 pub(crate) const LARGE: u64 = 200_000;
 
 /// Mixed runs beside a large search that may end.
@@ -107,7 +113,14 @@ pub(crate) const MIXED_MAX: u64 = 160_000_000;
 
 /// The length of a search after mixed runs have found a violation, by its length until then. The
 /// search may still find a shortest run.
-pub(crate) const SHORTEST_RUN: Share = Share::percent(200);
+pub(crate) const SHORTEST_RUN: Share = Share::percent(125).at_least(2 * SMALL);
+
+/// The memory for the corpus of mixed runs, by the limit of the search. The clones of the corpus
+/// that threads work on get as much again.
+pub(crate) const CORPUS: Share = Share::percent(4);
+
+/// The same if there is no other search.
+pub(crate) const CORPUS_ALONE: Share = Share::percent(30);
 
 /// The random search for a run to which a claim applies. That search has no reductions, but nearly
 /// always ends at once.

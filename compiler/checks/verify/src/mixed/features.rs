@@ -3,6 +3,9 @@
 //! Terms, ballots and indices grow without end, so each run has new values. But protocols only
 //! compare them. So a feature has the *rank* of such a number among those of the other nodes, for
 //! example "two terms behind". Features name no node, so symmetric steps have the same ones.
+//!
+//! Ranks do not show how much work a system has done. So the features of a patient run also have
+//! the number of its requests so far. They are coarser otherwise, so that they stay few.
 
 use std::cmp::Ordering;
 
@@ -11,7 +14,7 @@ use evc_runtime::Value;
 use foldhash::fast::FixedState;
 use indexmap::IndexMap;
 
-use super::policy::{HeaderId, mix};
+use super::policy::{HeaderId, Mode, mix};
 
 /// The hash of a feature.
 pub(super) type Feature = u64;
@@ -29,6 +32,28 @@ const FIELDS_MAX: usize = 128;
 /// The number of features after which a run has no further ones, to limit its memory.
 const FEATURES_MAX: usize = 1 << 18;
 
+/// The greatest number of requests that the features of a patient run tell apart.
+const REQUESTS_MAX: u32 = 8;
+
+/// The steps of a run of which a configuration usually allows only a few.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Spent {
+    /// The number of messages from outside.
+    pub(super) requests: u32,
+    /// The number of timers and actions.
+    pub(super) timers: u32,
+}
+
+/// The prefix of a run that ends with the step of a feature. Of two prefixes, the lesser is better.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Prefix {
+    /// Its length, because a short prefix is replayed sooner, and leaves more failures for later.
+    /// In a patient run, it grows with the timers instead: each may use up a term or a ballot.
+    pub(super) cost: u32,
+    /// The number of its operations.
+    pub(super) length: u32,
+}
+
 /// A number in the state of a node, after a step.
 struct Field {
     path: Path,
@@ -44,18 +69,19 @@ pub(super) struct Extractor {
     /// The branches of the handlers, and of the classes that claims observe.
     branches: Option<Branches>,
     nodes: usize,
+    mode: Mode,
     /// The latest number at each path, for each node.
     numbers: IndexMap<Path, Vec<Option<i64>>, FixedState>,
     /// The numbers of the node that has taken the last step.
     fields: Vec<Field>,
-    /// The features so far, each with the length of the prefix that ends with its step.
-    pub(super) features: Vec<(Feature, u32)>,
+    /// The features so far, each with its prefix.
+    pub(super) features: Vec<(Feature, Prefix)>,
 }
 
 impl Extractor {
-    pub(super) fn new(branches: Option<Branches>, nodes: usize) -> Self {
+    pub(super) fn new(branches: Option<Branches>, nodes: usize, mode: Mode) -> Self {
         let numbers = IndexMap::default();
-        Self { branches, nodes, numbers, fields: Vec::new(), features: Vec::new() }
+        Self { branches, nodes, mode, numbers, fields: Vec::new(), features: Vec::new() }
     }
 
     /// The hash of the branches that have run since the last call.
@@ -69,19 +95,44 @@ impl Extractor {
         self.read_parts(node, variables, 0, 0);
     }
 
-    /// Adds the features of a step at the node that was read last: its set of branches, and each
-    /// rank together with that set, with each change of a number, and with all these changes.
-    pub(super) fn extract(&mut self, header: HeaderId, length: u32) {
+    /// Adds the features of a step at the node that was read last, after `length` operations.
+    pub(super) fn extract(&mut self, header: HeaderId, length: u32, spent: Spent) {
         if self.features.len() >= FEATURES_MAX {
             return;
         }
+        match self.mode {
+            Mode::Usual | Mode::Calm => self.extract_ranks(header, Prefix { cost: length, length }),
+            Mode::Patient => {
+                let prefix = Prefix { cost: (spent.timers + 1).saturating_pow(2), length };
+                self.extract_ties(header, spent.requests.min(REQUESTS_MAX), prefix);
+            }
+        }
+    }
+
+    /// Adds the set of branches of a step, and each change of a number together with the requests
+    /// so far and with the ties among the nodes, such as "two are behind, and three are ahead".
+    fn extract_ties(&mut self, header: HeaderId, requests: u32, prefix: Prefix) {
+        self.features.push((self.take_branches(), prefix));
+        for field in self.fields.iter().filter(|field| field.change.is_ne()) {
+            let mut numbers: Vec<i64> =
+                self.numbers[&field.path].iter().flatten().copied().collect();
+            numbers.sort_unstable();
+            let change = mix(mix(header.into(), requests.into()), field.path ^ field.change as u64);
+            let ties = numbers.chunk_by(i64::eq).map(|tie| tie.len() as u64);
+            self.features.push((ties.fold(change, mix), prefix));
+        }
+    }
+
+    /// Adds the set of branches of a step, and each rank together with that set, with each change
+    /// of a number, and with all these changes.
+    fn extract_ranks(&mut self, header: HeaderId, prefix: Prefix) {
         let branches = self.take_branches();
-        self.features.push((branches, length));
+        self.features.push((branches, prefix));
         let changed = self.fields.iter().filter(|field| field.change.is_ne());
         let changes = changed.map(|field| mix(header.into(), field.path ^ field.change as u64));
         let together = changes.clone().reduce(mix).map(|hash| !hash);
         for change in [branches].into_iter().chain(changes).chain(together) {
-            let feature = |field: &Field| (mix(change, field.path ^ field.rank), length);
+            let feature = |field: &Field| (mix(change, field.path ^ field.rank), prefix);
             self.features.extend(self.fields.iter().map(feature));
         }
     }

@@ -324,6 +324,15 @@ impl Monitors {
         }
     }
 
+    /// The number of formulas that the monitors have rewritten. Each takes as long as a state.
+    pub(super) fn work(&self) -> u64 {
+        let work = |monitor: &Monitor| match &monitor.automaton {
+            Kind::Residuals(residuals) => residuals.work(),
+            Kind::Rules(..) | Kind::Calls(..) | Kind::States(..) | Kind::Convergence(_) => 0,
+        };
+        self.all.iter().map(work).sum()
+    }
+
     /// Ends the pause of the monitor of a claim.
     pub(super) fn wake(&mut self, claim: Claim) {
         self.all.iter_mut().for_each(|monitor| monitor.pauses &= monitor.claim != claim);

@@ -11,6 +11,8 @@ use evc_interp::Message;
 use evc_runtime::rng::Rng;
 use evc_search::Network;
 
+use super::patience::{self, Patience};
+
 /// The usual number of steps of a run. One run in [`LONG_GAP`] is four times as long.
 const LENGTH: u32 = 400;
 const LONG_GAP: u64 = 16;
@@ -163,7 +165,17 @@ impl Tactic {
     }
 }
 
-/// The kinds of policy.
+/// The kinds of run that need policies of their own.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mode {
+    Usual,
+    /// A calm phase follows.
+    Calm,
+    /// Timers, actions and requests wait until the system is at rest.
+    Patient,
+}
+
+/// The kinds of policy for runs that are not patient.
 #[derive(Clone, Copy)]
 enum Family {
     SlowHeaders,
@@ -211,6 +223,8 @@ pub(super) struct Policy {
     pub(super) tactic: Option<Tactic>,
     /// The outage before a calm phase. Without one, nodes stop at random steps.
     pub(super) outage: Option<Outage>,
+    /// The further choices of a patient run.
+    pub(super) patience: Option<Patience>,
     /// The least slowness of timers, actions and messages from outside.
     spontaneous_slowness: u32,
     /// The further slowness of messages from outside. If it is great, each request finds the system
@@ -231,8 +245,9 @@ pub(super) struct Policy {
 }
 
 impl Policy {
-    /// A random policy. `is_calm` says whether a calm phase follows.
-    pub(super) fn draw(rng: &mut Rng, headers: &Headers, is_calm: bool) -> Self {
+    /// A random policy.
+    pub(super) fn draw(rng: &mut Rng, headers: &Headers, mode: Mode) -> Self {
+        let is_calm = mode == Mode::Calm;
         let mut policy = Self {
             length: if rng.below(LONG_GAP) == 0 { 4 * LENGTH } else { LENGTH },
             is_uniform: false,
@@ -244,6 +259,7 @@ impl Policy {
             lie_gap: any(&[2, 8, 32], rng),
             tactic: None,
             outage: (is_calm && rng.below(4) > 0).then(|| Outage::draw(rng)),
+            patience: None,
             spontaneous_slowness: any(&[0, 0, 1, 1, 2, 3], rng),
             request_slowness: if rng.below(4) == 0 { rng.within(3, 8) as u32 } else { 0 },
             stale_slowness: 0,
@@ -253,6 +269,11 @@ impl Policy {
             jitter: None,
             salt: rng.next_u64(),
         };
+        if mode == Mode::Patient {
+            // The messages that a partition holds arrive when it ends.
+            let patience = Some(Patience::draw(rng));
+            return Self { patience, loss: 0, request_slowness: 0, ..policy };
+        }
         match Family::draw(rng, is_calm) {
             Family::SlowHeaders if !headers.linked.is_empty() => {
                 policy.slow = slow_headers(headers, is_calm, rng);
@@ -290,11 +311,16 @@ impl Policy {
     }
 
     /// A random policy for the steps after a prefix. They are few, so that the run stays near it.
-    pub(super) fn resuming(rng: &mut Rng, headers: &Headers, is_calm: bool) -> Self {
-        let policy = Self::draw(rng, headers, is_calm);
+    pub(super) fn resuming(rng: &mut Rng, headers: &Headers, mode: Mode) -> Self {
+        let policy = Self::draw(rng, headers, mode);
+        let is_calm = mode == Mode::Calm;
+        let stale_slownesses = match mode {
+            Mode::Usual | Mode::Calm => [0, 3, 6, 12],
+            Mode::Patient => patience::STALE_SLOWNESSES,
+        };
         Self {
             length: any(if is_calm { &[2, 5, 16, 64] } else { &[8, 16, 32, 64] }, rng),
-            stale_slowness: any(&[0, 3, 6, 12], rng),
+            stale_slowness: any(&stale_slownesses, rng),
             // A later run may need a held message.
             loss: if is_calm { policy.loss } else { 0 },
             is_uniform: false,
@@ -324,6 +350,7 @@ impl Policy {
             lie_gap: any(&[2, 8, 32], rng),
             tactic: Some(Tactic::STEADY),
             outage: None,
+            patience: None,
             spontaneous_slowness: 0,
             request_slowness: 0,
             stale_slowness: 0,
@@ -335,9 +362,13 @@ impl Policy {
         }
     }
 
-    /// The slowdown of a message from a step on.
-    pub(super) fn slowdown(&self, attributes: Attributes, step: u32) -> Slowdown {
-        let mut slowdown = Slowdown { slowness: 0, is_held: false, until: u32::MAX };
+    /// The slowdown of a message from a step on. `partition` is the number of the current
+    /// partition of a patient run.
+    pub(super) fn slowdown(&self, attributes: Attributes, step: u32, partition: u32) -> Slowdown {
+        let mut slowdown = match self.patience {
+            Some(patience) => patience.slowdown(self.salt, attributes, partition),
+            None => Slowdown { slowness: 0, is_held: false, until: u32::MAX },
+        };
         for hold in &self.holds {
             let Some(own) = hold.slowdown(self.salt, attributes, step) else { continue };
             slowdown.slowness += own.slowness;
@@ -349,7 +380,7 @@ impl Policy {
             slowdown.is_held = true;
         }
         slowdown.slowness += if attributes.is_request { self.request_slowness } else { 0 };
-        if attributes.is_spontaneous && !self.is_uniform {
+        if attributes.is_spontaneous && !self.is_uniform && self.patience.is_none() {
             slowdown.slowness +=
                 self.spontaneous_slowness + (mix(self.salt, attributes.header.into()) % 3) as u32;
         }

@@ -1,4 +1,4 @@
-//! The portfolio: a breadth-first search that has become large takes turns with mixed runs.
+//! The portfolio: a breadth-first search that is no longer small takes turns with mixed runs.
 //!
 //! The turns come after fixed amounts of work, and get their share of the [budget](crate::budget).
 //! So the result depends neither on the speed of the machine nor on its threads.
@@ -24,7 +24,15 @@ const WORK_FOR_STATE_MAX: u64 = 256;
 pub(crate) struct Portfolio {
     claims: Vec<Claim>,
     series: Option<Series>,
-    /// The work after which the next turn comes.
+    /// The steps that the runs get at the first turn, beside their share.
+    first_steps: u64,
+    /// The work of the earlier searches, also of those that were given up.
+    earlier_work: u64,
+    /// The work of the current search that counts.
+    current_work: u64,
+    /// All work in the last report. A report with less work is that of another search.
+    reported_work: u64,
+    /// The work of all searches after which the next turn comes.
     next_turn: u64,
     /// Whether liars send only a sample of their lies.
     is_sampled: bool,
@@ -39,7 +47,11 @@ impl Portfolio {
         Self {
             claims: claims.to_vec(),
             series: None,
-            next_turn: if is_sampled { budget::LARGE_WITH_SAMPLE } else { budget::LARGE },
+            first_steps: 0,
+            earlier_work: 0,
+            current_work: 0,
+            reported_work: 0,
+            next_turn: if is_sampled { budget::LARGE_WITH_SAMPLE } else { budget::SMALL },
             is_sampled,
             progress: Progress::default(),
             error: None,
@@ -65,21 +77,40 @@ impl Portfolio {
         grows: bool,
         meter: &mut dyn Meter,
     ) -> ControlFlow<()> {
-        let work = progress.work().min(progress.states * WORK_FOR_STATE_MAX);
+        let work = self.count_work(progress);
         while work >= self.next_turn {
             if self.is_decisive() {
                 return ControlFlow::Break(());
             }
             self.progress = *progress;
-            let steps = self.allowance(task, grows) / STATES_FOR_MIXED_STEP;
-            self.error = self.go_on(task, steps, meter).err();
+            let has_share = self.is_sampled || self.next_turn >= budget::LARGE;
+            let turn = if has_share {
+                let steps = self.allowance(task, grows) / STATES_FOR_MIXED_STEP;
+                self.go_on(task, self.first_steps + steps, meter)
+            } else {
+                self.make_first_runs(task, meter)
+            };
+            self.error = turn.err();
             self.next_turn = if self.is_decisive() {
                 budget::SHORTEST_RUN.of(self.next_turn)
-            } else {
+            } else if has_share {
                 self.next_turn + self.next_turn / 4
+            } else {
+                budget::LARGE
             };
         }
         ControlFlow::Continue(())
+    }
+
+    /// Adds the work of a report, and returns that of all searches so far.
+    fn count_work(&mut self, progress: &Progress) -> u64 {
+        if progress.work() < self.reported_work {
+            self.earlier_work += std::mem::take(&mut self.current_work);
+        }
+        self.reported_work = progress.work();
+        let work = progress.work().min(progress.states * WORK_FOR_STATE_MAX);
+        self.current_work = self.current_work.max(work);
+        self.earlier_work + self.current_work
     }
 
     /// The work that the runs may have done after the next turn.
@@ -118,11 +149,22 @@ impl Portfolio {
         self.error.take().map_or(Ok(()), Err)
     }
 
+    /// Makes the runs that a search gets as soon as it is no longer small.
+    fn make_first_runs(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Outcome {
+        self.first_steps = self.series(task)?.steps_for(budget::FIRST_MIXED);
+        self.go_on(task, self.first_steps, meter)
+    }
+
     fn go_on(&mut self, task: &Task<'_>, steps: u64, meter: &mut dyn Meter) -> Outcome {
-        let series = match &mut self.series {
+        self.series(task)?.go_on(task, steps, meter)
+    }
+
+    /// The series, which begins with the first call.
+    fn series(&mut self, task: &Task<'_>) -> Outcome<&mut Series> {
+        let series = match self.series.take() {
             Some(series) => series,
-            None => self.series.insert(Series::new(task, &self.claims)?),
+            None => Series::new(task, &self.claims)?,
         };
-        series.go_on(task, steps, meter)
+        Ok(self.series.insert(series))
     }
 }

@@ -1,13 +1,15 @@
 //! Runners: a walk with its choices, which monitors judge step by step.
 
+use std::cell::Cell;
+
 use evc_interp::{Branches, Message};
 use evc_reference::Claim;
 use evc_runtime::{Effects, Loc, Process};
-use evc_search::{Choice, Faults, Pending, System, Transition, Walk};
+use evc_search::{Choice, Faults, Pending, System, Transition, Walk, Work};
 
-use super::features::Extractor;
+use super::features::{Extractor, Spent};
 use super::monitors::Monitors;
-use super::policy::{Slowdown, header};
+use super::policy::{Mode, Slowdown, header};
 use crate::confirm::substitutes::substitute;
 use crate::system::process::DifferentialProcess;
 
@@ -66,6 +68,11 @@ pub(crate) struct Tag {
 /// Pending work with its tag.
 pub(super) type Job = Pending<Message, Tag>;
 
+/// Whether a job is a timer, an action or a message from outside.
+pub(super) fn is_spontaneous(job: &Job) -> bool {
+    job.from.is_none() || job.delay_ms > 0 || matches!(job.work, Work::Action(_) | Work::Offer(_))
+}
+
 /// A change of a walk. Unlike a choice it is small, but has a meaning only at its place in a run.
 #[derive(Clone, Copy)]
 pub(super) enum Operation {
@@ -94,6 +101,9 @@ pub(super) struct Runner<'a> {
     pub(super) stopped: Vec<usize>,
     /// Whether the last step has given a claim a new value to compare.
     pub(super) has_facts: bool,
+    /// The number of messages that nodes have handled only to show their [`Reaction`].
+    pub(super) tries: Cell<u64>,
+    spent: Spent,
     locs: Vec<Loc>,
     faults: Faults,
 }
@@ -115,6 +125,8 @@ impl<'a> Runner<'a> {
             extractor: None,
             stopped: Vec::new(),
             has_facts: false,
+            tries: Cell::new(0),
+            spent: Spent::default(),
             locs,
             faults,
         }
@@ -132,12 +144,17 @@ impl<'a> Runner<'a> {
 
     /// Takes a transition that is possible.
     pub(super) fn make(&mut self, transition: Transition) -> Result<(), Alarm> {
-        let Self { walk, monitors, choices, operations, extractor, locs, .. } = self;
+        let Self { walk, monitors, choices, operations, extractor, spent, locs, .. } = self;
         let header = header(match transition {
             Transition::Take(index) | Transition::Duplicate(index) => walk.pending()[index].msg(),
             Transition::Lie(index) => Some(&walk.system().lies().all()[index].0.msg),
             Transition::Lose(_) | Transition::Crash(_) => None,
         });
+        if let Transition::Take(index) = transition {
+            let job = &walk.pending()[index];
+            spent.requests += u32::from(job.from.is_none());
+            spent.timers += u32::from(job.from.is_some() && is_spontaneous(job));
+        }
         choices.push(walk.choice(transition));
         operations.push(Operation::Make(transition));
         if let Some(extractor) = extractor {
@@ -152,7 +169,7 @@ impl<'a> Runner<'a> {
         });
         if let Some((extractor, node)) = extractor.as_mut().zip(stepped) {
             extractor.read(node, walk.process(node).map_or(&[], DifferentialProcess::variables));
-            extractor.extract(header, operations.len() as u32);
+            extractor.extract(header, operations.len() as u32, *spent);
         }
         let changed = if let Transition::Crash(node) = transition { Some(node) } else { stepped };
         let read = |node| Some(monitors.read(node, walk.process(node)?.valuation()?));
@@ -181,8 +198,8 @@ impl<'a> Runner<'a> {
     }
 
     /// Extracts the features of all further steps.
-    pub(super) fn extract_features(&mut self, branches: Option<Branches>) {
-        let extractor = self.extractor.insert(Extractor::new(branches, self.locs.len()));
+    pub(super) fn extract_features(&mut self, branches: Option<Branches>, mode: Mode) {
+        let extractor = self.extractor.insert(Extractor::new(branches, self.locs.len(), mode));
         for node in 0..self.locs.len() {
             let process = self.walk.process(node);
             extractor.read(node, process.map_or(&[], DifferentialProcess::variables));
@@ -247,6 +264,7 @@ impl<'a> Runner<'a> {
     /// The reaction of a node if it handled a message now.
     pub(super) fn reaction(&self, node: usize, msg: &Message) -> Reaction {
         let before = self.walk.process(node).expect("only processes get messages");
+        self.tries.set(self.tries.get() + 1);
         let mut after = before.clone();
         let mut fx = Effects::new();
         let faults = after.step(msg.clone(), &mut fx).is_err();

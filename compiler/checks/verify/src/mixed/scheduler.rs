@@ -8,8 +8,9 @@ use foldhash::quality::FixedState;
 use indexmap::IndexMap;
 
 use super::adversary::Adversary;
+use super::patience::Patience;
 use super::policy::{Attributes, Headers, Outage, Policy, header};
-use super::runner::{Alarm, Job, Reaction, Runner};
+use super::runner::{Alarm, Job, Reaction, Runner, is_spontaneous};
 
 /// The greatest slowness that makes a difference. The sum of all weights fits into 64 bits.
 const SLOWEST: u32 = 44;
@@ -22,7 +23,7 @@ const FADING_STEPS: u32 = 4;
 const IDLE_STEPS_MAX: u32 = 96;
 
 /// The number of steps for which a request is put off if it would have no effect, for example
-/// because its node is not the leader.
+/// because its node is not the leader. A patient run puts it off until that node takes a step.
 const DEFERRAL_STEPS: u32 = 12;
 
 /// One in this many requests and lies arrives although it has no effect: claims may observe it.
@@ -65,6 +66,8 @@ pub(super) struct Scheduler<'a, 'r> {
     step: u32,
     /// The number of steps since a message was delivered for the first time.
     idle_steps: u32,
+    /// The number of the current partition of a patient run.
+    partition: u32,
     /// For each job, the sum of the weights up to its own.
     sums: Vec<u64>,
 }
@@ -88,6 +91,7 @@ impl<'a, 'r> Scheduler<'a, 'r> {
             solo: None,
             step: 0,
             idle_steps: 0,
+            partition: 0,
             sums: Vec::new(),
         }
     }
@@ -127,7 +131,7 @@ impl<'a, 'r> Scheduler<'a, 'r> {
             }
             let transition = match self.failure(total == 0) {
                 Some(transition) => transition,
-                None if total == 0 && self.wake() => continue,
+                None if total == 0 && self.policy.patience.is_none() && self.wake() => continue,
                 None if total == 0 => break,
                 None => match self.choose(total) {
                     Some(transition) => transition,
@@ -250,7 +254,7 @@ impl<'a, 'r> Scheduler<'a, 'r> {
             is_request: job.from.is_none(),
             is_stale: job.tag.is_stale,
         };
-        let slowdown = self.policy.slowdown(attributes, self.step);
+        let slowdown = self.policy.slowdown(attributes, self.step, self.partition);
         let is_copy = || {
             let mut others = self.runner.walk.pending().iter();
             self.policy.merges && others.any(|other| other.tag.number == Some(number))
@@ -335,11 +339,13 @@ impl<'a, 'r> Scheduler<'a, 'r> {
         let drawn = self.rng.below(total);
         let index = self.sums.partition_point(|sum| *sum <= drawn);
         let job = &self.runner.walk.pending()[index];
+        let is_patient = self.policy.patience.is_some();
         if let Some(msg) = job.msg().filter(|_| job.from.is_none())
-            && self.rng.below(NO_OP_GAP) > 0
+            && (is_patient || self.rng.below(NO_OP_GAP) > 0)
             && self.runner.reaction(job.to, msg) == Reaction::Nothing
         {
-            self.runner.walk.tag(index).deferred_until = self.step + DEFERRAL_STEPS;
+            self.runner.walk.tag(index).deferred_until =
+                if is_patient { u32::MAX } else { self.step + DEFERRAL_STEPS };
             return None;
         }
         let duplicates = self.runner.walk.allows(Transition::Duplicate(index))
@@ -348,6 +354,9 @@ impl<'a, 'r> Scheduler<'a, 'r> {
     }
 
     fn make(&mut self, transition: Transition) -> Result<(), Alarm> {
+        if let Some(patience) = self.policy.patience {
+            self.prepare_patient_step(transition, patience);
+        }
         let mut linked = None;
         if let Transition::Take(index) | Transition::Duplicate(index) = transition {
             let job = &self.runner.walk.pending()[index];
@@ -365,6 +374,29 @@ impl<'a, 'r> Scheduler<'a, 'r> {
         Ok(())
     }
 
+    /// Lets the requests at the node of a step be chosen again, because they may have an effect
+    /// after it. A step that has waited for rest may also begin a new partition.
+    fn prepare_patient_step(&mut self, transition: Transition, patience: Patience) {
+        let job = match transition {
+            Transition::Take(index) | Transition::Duplicate(index) => {
+                Some(&self.runner.walk.pending()[index])
+            }
+            Transition::Crash(_) | Transition::Lie(_) | Transition::Lose(_) => None,
+        };
+        let node = job.map(|job| job.to);
+        let is_new_partition =
+            job.is_some_and(|job| patience.ends_partition(job.tag.slowdown, self.rng));
+        self.partition += u32::from(is_new_partition);
+        for index in 0..self.jobs().len() {
+            if node.is_none_or(|node| node == self.jobs()[index].to) {
+                self.runner.walk.tag(index).deferred_until = 0;
+            }
+            if is_new_partition {
+                self.runner.walk.tag(index).slowdown.until = 0;
+            }
+        }
+    }
+
     /// Delivers the messages in flight, but not the answers to them. A message that was held may be
     /// the one that a claim observes.
     fn drain(&mut self) -> Result<(), Alarm> {
@@ -379,9 +411,4 @@ impl<'a, 'r> Scheduler<'a, 'r> {
         }
         Ok(())
     }
-}
-
-/// Whether a job is a timer, an action or a message from outside.
-fn is_spontaneous(job: &Job) -> bool {
-    job.from.is_none() || job.delay_ms > 0 || matches!(job.work, Work::Action(_) | Work::Offer(_))
 }

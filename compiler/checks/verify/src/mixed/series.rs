@@ -17,6 +17,7 @@ use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
 use super::triage::Finding;
 use super::worker::{RunKind, Worker};
+use crate::budget;
 use crate::confirm::counterexample::{Found, Stall, with_stops};
 use crate::error::Outcome;
 use crate::mixed::lemmas::FalseLemma;
@@ -68,6 +69,8 @@ pub(super) struct Series {
     lies: Option<Arc<Lies<Message>>>,
     /// The mean number of steps of the pilot runs, rounded up.
     steps_for_run: u64,
+    /// The work for one of their steps, as a number of states.
+    work_for_step: u64,
     /// The sum of all blocks, without their findings.
     sum: Block,
     /// The counterexample, with the seed of its run.
@@ -88,14 +91,21 @@ impl Series {
         let mut headers = Headers::default();
         let mut heard = BTreeSet::new();
         let mut steps = 0;
+        let mut tries = 0;
         for seed in (0..PILOT_RUNS).take_while(|_| !task.supervisor.is_over()) {
             let run = worker.run(!seed, &Headers::default(), RunKind::Pilot(&mut headers));
             steps += run.choices.len() as u64;
+            tries += run.tries;
             for choice in run.choices.iter().filter(|_| task.bounds.lies.is_some()) {
                 if let Choice::Deliver(flight) = choice {
                     heard.insert(reference_message(&flight.msg, &schema));
                 }
             }
+        }
+        let mut work = (steps + tries) * worker.work_for_message() + worker.monitors.work();
+        if instrumented.monitored.len() < instrumented.claims.len() {
+            // The definition judges the other claims for about as long as the steps take.
+            work *= 2;
         }
         let mixing = task.bounds.mixing;
         let sum = Block::default();
@@ -109,6 +119,7 @@ impl Series {
             corpus: Corpus::default(),
             lies: None,
             steps_for_run: steps / PILOT_RUNS + 1,
+            work_for_step: work / steps.max(1) + 1,
             sum,
             found: None,
             stall: None,
@@ -120,6 +131,11 @@ impl Series {
     /// Whether a run has a violation.
     pub(super) fn has_found(&self) -> bool {
         self.found.is_some()
+    }
+
+    /// The number of steps that take about as long as some work of a search.
+    pub(super) fn steps_for(&self, work: u64) -> u64 {
+        work.div_ceil(self.work_for_step)
     }
 
     /// Makes runs until there are `steps` steps in all, or the series is over.
@@ -135,15 +151,21 @@ impl Series {
             self.sum.corpus = Corpus::default();
             self.ahead.clear();
         }
+        let share = if self.mixing.is_alone() { budget::CORPUS_ALONE } else { budget::CORPUS };
+        let bytes_max = share.of(task.bounds.memory_max_bytes);
+        let bytes_max = usize::try_from(bytes_max).unwrap_or(usize::MAX);
         while is_due(self) {
             if self.ahead.is_empty() && meter.poll().is_continue() {
-                let wave = self.wave(task.bounds.threads, steps);
+                // Each block of a wave has a clone of the corpus.
+                let clones = bytes_max / self.corpus.bytes_of_clone().max(1);
+                let wave = self.wave(task.bounds.threads.min(clones.max(1)), steps);
                 let blocks = self.blocks(task, &wave);
                 self.ahead = wave.iter().map(|numbers| numbers.end).zip(blocks).collect();
             }
             let Some((end, block)) = self.ahead.pop_front() else { break };
             let block = block?;
             self.sum.corpus.merge(&block.corpus, &self.corpus);
+            self.sum.corpus.shrink_to(bytes_max);
             if end == self.generation_end() {
                 self.corpus = self.sum.corpus.clone();
             }

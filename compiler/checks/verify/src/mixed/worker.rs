@@ -14,9 +14,11 @@ use super::calm::{Calm, Latency};
 use super::corpus::Corpus;
 use super::instrumented::{Instrumented, network};
 use super::monitors::{Monitor, Monitors};
-use super::policy::{Headers, Policy, any};
+use super::patience::is_patient;
+use super::policy::{Headers, Mode, Policy, any};
 use super::runner::{Alarm, Impossible, Operation, Runner};
 use super::scheduler::{Continuation, Scheduler};
+use crate::budget::{BRANCHES_FOR_STATE, STATES_FOR_MIXED_STEP};
 use crate::error::{Outcome, input};
 use crate::scope::fairness;
 use crate::system::process::DifferentialProcess;
@@ -47,6 +49,8 @@ pub(super) struct Ended {
     /// The nodes that have stopped for good.
     pub(super) stopped: Vec<Loc>,
     pub(super) alarm: Option<Alarm>,
+    /// The number of messages that nodes have handled only to show their reaction.
+    pub(super) tries: u64,
 }
 
 /// The processes and the monitors of one thread. Threads that shared a program would wait for each
@@ -126,6 +130,12 @@ impl<'a> Worker<'a> {
         !number.is_multiple_of(if self.has_calm_runs { 2 } else { 4 })
     }
 
+    /// The work of a node that handles one message, as a number of states.
+    pub(super) fn work_for_message(&self) -> u64 {
+        let program_size = self.branches.as_ref().map_or(0, Branches::total);
+        STATES_FOR_MIXED_STEP + program_size / BRANCHES_FOR_STATE
+    }
+
     /// Checks that each condition of `[verify.only]` had a value.
     pub(super) fn check(&self) -> Outcome {
         Ok(self.filter.iter().try_for_each(|filter| filter.check())?)
@@ -136,13 +146,22 @@ impl<'a> Worker<'a> {
         let bounds = &self.task.bounds;
         let rng = &mut Rng::new(seed);
         let is_calm = rng.below(2) == 0 && self.has_calm_runs;
+        let mode = if is_calm {
+            Mode::Calm
+        } else if is_patient(seed) && !matches!(kind, RunKind::Pilot(_)) {
+            Mode::Patient
+        } else {
+            Mode::Usual
+        };
         let (met, prefix, corpus): (_, Option<Vec<Operation>>, _) = match kind {
             RunKind::Pilot(met) => (Some(met), None, None),
             RunKind::Independent(corpus) => (None, None, corpus),
-            RunKind::Resumed(corpus) => (None, corpus.choose(rng).map(Vec::from), Some(corpus)),
+            RunKind::Resumed(corpus) => {
+                (None, corpus.prefixes(mode).choose(rng).map(Vec::from), Some(corpus))
+            }
         };
         let draw = if prefix.is_some() { Policy::resuming } else { Policy::draw };
-        let policy = draw(rng, known, is_calm);
+        let policy = draw(rng, known, mode);
         let (continuation, length) = match bounds.depth_max {
             Some(depth) => (Continuation::Nothing, depth),
             None if !is_calm => (Continuation::Drain, policy.length),
@@ -160,11 +179,11 @@ impl<'a> Worker<'a> {
                 runner.resume(&prefix, any(&RECENT_OPERATIONS, rng), is_calm)?;
             }
             if corpus.is_some() {
-                runner.extract_features(branches);
+                runner.extract_features(branches, mode);
             }
             Scheduler::new(runner, rng, &policy, continuation, met).run(length)?;
             if let Some((corpus, extractor)) = corpus.zip(runner.extractor.take()) {
-                corpus.add(&runner.operations, &extractor.features);
+                corpus.prefixes(mode).add(&runner.operations, &extractor.features);
             }
             Ok(())
         };
@@ -204,6 +223,7 @@ impl<'a> Worker<'a> {
             alarm = Calm { steps: self.calm_steps, latency, seed, is_fair }.run(&mut runner).err();
         }
         let stopped = runner.stopped.iter().map(|node| runner.locs()[*node]).collect();
-        Ended { seed, choices: runner.choices, calm_from, stopped, alarm }
+        let tries = runner.tries.get();
+        Ended { seed, choices: runner.choices, calm_from, stopped, alarm, tries }
     }
 }

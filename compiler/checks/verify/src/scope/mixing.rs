@@ -6,7 +6,7 @@ use evc_runtime::trace::Trace;
 /// The share of mixed runs in a verification.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Share {
-    /// They take turns with a breadth-first search, once that is large.
+    /// They take turns with a breadth-first search, once that is no longer small.
     #[default]
     Part,
     /// There are none.

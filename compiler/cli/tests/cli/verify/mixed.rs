@@ -44,6 +44,21 @@ fn a_search_without_end_gives_turns_to_mixed_runs() {
 
 #[test]
 #[ignore = "slow"]
+fn mixed_runs_begin_long_before_a_search_is_large() {
+    let small = run("verify lease.evml -c deep.toml --max-states 5000", &[]);
+    assert_eq!(small.status, Some(3), "{}", small.out);
+    assert!(!small.out.contains("beside the search: "), "{}", small.out);
+    assert!(small.out.contains("`--search mixed`"), "{}", small.out);
+
+    let larger = "verify lease.evml -c deep.toml --max-states 60000";
+    let [one, three] = ["1", "3"].map(|threads| run(larger, &["--threads", threads]));
+    assert_eq!(one.status, Some(1), "{}", one.out);
+    assert!(one.out.contains("\nbeside the search: "), "{}", one.out);
+    assert_eq!(one.out, three.out);
+}
+
+#[test]
+#[ignore = "slow"]
 fn threads_change_nothing() {
     for line in [
         "verify lease.evml -c lease.toml --search mixed --runs 100",
@@ -68,19 +83,45 @@ fn resumed_runs_find_what_independent_ones_miss() {
     assert_eq!([&two.out, &many.out], [&one.out; 2]);
 }
 
+/// Whether one of five searches finds the mistake that replaces a text in a specification of the
+/// benchmark.
+fn is_planted_mistake_found(name: &str, right: &str, wrong: &str) -> bool {
+    let original = root().join(format!("tests/bench/specs/mistakes/reported/{name}.evml"));
+    let planted = folder(&format!("mixed {name}")).join(format!("{name}.evml"));
+    let text = fs::read_to_string(&original).unwrap();
+    fs::write(&planted, text.replace(right, wrong)).unwrap();
+    fs::copy(original.with_extension("toml"), planted.with_extension("toml")).unwrap();
+    (1..=5).any(|seed| {
+        let search = format!("verify --search mixed --runs 50000 --seed {seed}");
+        run(&search, &[&planted.display().to_string()]).out.ends_with("\nviolated\n")
+    })
+}
+
 #[test]
 #[ignore = "long"]
 fn a_mistake_that_needs_three_elections_in_one_order_is_found() {
-    let right = root().join("tests/bench/specs/mistakes/reported/missed.evml");
-    let wrong = folder("mixed elections").join("missed.evml");
-    let text = fs::read_to_string(&right).unwrap();
-    fs::write(&wrong, text.replace("epoch = b.epoch + 1", "true")).unwrap();
-    fs::copy(right.with_extension("toml"), wrong.with_extension("toml")).unwrap();
-    let is_found = |seed: u32| {
-        let search = format!("verify --search mixed --runs 50000 --seed {seed}");
-        run(&search, &[&wrong.display().to_string()]).status == Some(1)
-    };
-    assert!((1..=5).any(is_found));
+    assert!(is_planted_mistake_found("missed", "epoch = b.epoch + 1", "true"));
+}
+
+#[test]
+#[ignore = "long"]
+fn a_mistake_that_needs_several_changes_of_members_before_an_election_is_found() {
+    let right = "s.role = Inactive & m.stamp > s.stamp";
+    assert!(is_planted_mistake_found("active", right, "s.role = Inactive"));
+}
+
+#[test]
+fn a_claim_that_reads_only_some_fields_of_a_record_is_judged() {
+    for (claim, status) in [("by_count", 1), ("by_flag", 1), ("by_detail", 1), ("bounded", 3)] {
+        let ended = run("verify unread.evml --search mixed --runs 5 --only", &[claim]);
+        assert_eq!(ended.status, Some(status), "{claim}: {}{}", ended.out, ended.err);
+    }
+}
+
+#[test]
+fn some_runs_serve_all_requests_before_a_timer() {
+    let found = run("sim errands.evml -c errands.toml --schedule mixed --runs 100", &[]);
+    assert!(found.out.contains("unfinished: violated\n"), "{}{}", found.out, found.err);
 }
 
 #[test]

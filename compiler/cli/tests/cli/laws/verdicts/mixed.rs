@@ -7,7 +7,7 @@ use evc_verify::{Findings, Share};
 use super::case::{Case, Compared};
 use super::verification::Verification;
 
-/// The number of runs for each claim.
+/// The number of runs for each claim. The seed 1 gives a patient run, the others do not.
 const RUNS: u64 = 3;
 
 /// The number of steps without failures.
