@@ -45,12 +45,12 @@ fn a_search_without_end_gives_turns_to_mixed_runs() {
 #[test]
 #[ignore = "slow"]
 fn mixed_runs_begin_long_before_a_search_is_large() {
-    let small = run("verify lease.evml -c deep.toml --max-states 5000", &[]);
+    let small = run("verify lease.evml -c deep.toml --plain --max-states 5000", &[]);
     assert_eq!(small.status, Some(3), "{}", small.out);
     assert!(!small.out.contains("beside the search: "), "{}", small.out);
     assert!(small.out.contains("`--search mixed`"), "{}", small.out);
 
-    let larger = "verify lease.evml -c deep.toml --max-states 60000";
+    let larger = "verify lease.evml -c deep.toml --plain --max-states 60000";
     let [one, three] = ["1", "3"].map(|threads| run(larger, &["--threads", threads]));
     assert_eq!(one.status, Some(1), "{}", one.out);
     assert!(one.out.contains("\nbeside the search: "), "{}", one.out);
@@ -135,7 +135,7 @@ fn mixed_runs_alone_check_the_lemmas_of_a_proof() {
         fs::write(file.with_extension("proof"), lemma + "\nguarantee near\n").unwrap();
         run(&format!("verify -c lock.toml {options}"), &[&file.display().to_string()])
     };
-    let mixed = "--search mixed --runs 600";
+    let mixed = "--search mixed --runs 600 --seed 1";
 
     let [one, many] = [1, 32].map(|threads| verify("< 2", &format!("{mixed} --threads {threads}")));
     assert_eq!(one.status, Some(1), "{}{}", one.out, one.err);
