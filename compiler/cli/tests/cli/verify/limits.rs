@@ -181,6 +181,7 @@ fn time_that_is_over_ends_a_search() {
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `n` may stop; none restarts
         invariant small: no violation found
+        deep mistakes: `--search mixed` spends all the time on long random runs
         left out: some runs, because the search needs more than 0 seconds
         incomplete: the search needs more than 0 seconds. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited
     "#]].assert_eq(&ended.out);
