@@ -15,6 +15,7 @@ mod outputs;
 #[cfg(unix)]
 mod parts;
 mod quantifiers;
+mod quorums;
 mod refinements;
 mod replay;
 mod reports;

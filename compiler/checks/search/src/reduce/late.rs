@@ -14,7 +14,7 @@
 
 use evc_runtime::Process;
 
-use crate::reduce::saturation::{Pruning, obstacle_to_saturation};
+use crate::reduce::saturation::obstacle_to_saturation;
 use crate::search::options::Options;
 use crate::space::steps::idle::Drops;
 use crate::system::System;
@@ -127,14 +127,10 @@ impl LateReductions {
         rules
     }
 
-    /// Records the effect of saturation on a batch, after which the search has so many `states`.
-    /// Returns whether the search has to begin again, with the rules or without them.
-    pub(crate) fn record_batch(&mut self, pruning: Pruning, states: u64) -> bool {
-        self.has_saturated |= pruning == Pruning::Steps;
-        if pruning == Pruning::PileUp {
-            self.rules = LateRules::default();
-            return true;
-        }
+    /// Records whether saturation has left out a step of a batch, after which the search has so
+    /// many `states`. Returns whether the search has to begin again with the rules.
+    pub(crate) fn record_batch(&mut self, is_saturated: bool, states: u64) -> bool {
+        self.has_saturated |= is_saturated;
         states >= self.budget.states_min && self.apply_now()
     }
 
@@ -162,6 +158,11 @@ impl LateReductions {
     pub(crate) fn record_corrected_transactions(&mut self) {
         self.corrections += 1;
         self.rules.transactions &= self.corrections < CORRECTIONS_MAX;
+    }
+
+    /// Lets later searches do without all rules, because messages pile up.
+    pub(crate) fn give_up_all(&mut self) {
+        self.rules = LateRules::default();
     }
 
     /// Lets later searches take single steps, because transactions cost too much.

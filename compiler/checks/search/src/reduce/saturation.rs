@@ -42,7 +42,8 @@
 //! - Partial-order reduction. Its steps and those of rule 2 could form a cycle that postpones a
 //!   choice for ever.
 //! - Liars. They learn values from searches that end early, so the order of states matters to them.
-//! - Messages that pile up. Rule 2 could add them for ever, and so never reach a violation.
+//! - Messages that pile up. Rule 2 could add them for ever, and so never reach a violation. Without
+//!   that rule, the search would still have so few and so large states that it reaches no limit.
 
 use std::cmp::Ordering;
 
@@ -52,21 +53,6 @@ use crate::ids::{LabelId, NodeState, component_at};
 use crate::model::{Delays, Links, Network};
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::system::System;
-
-/// The number of messages in flight to one node above which they count as piling up.
-const MESSAGES_MAX: usize = 256;
-
-/// The effect of the rules on some states.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Pruning {
-    /// All steps are taken.
-    #[default]
-    Nothing,
-    /// Some steps are left out.
-    Steps,
-    /// Messages pile up, so the search has to begin again without the rules.
-    PileUp,
-}
 
 /// Says why saturation is unsound for a search with that limit of depth, if it is.
 pub fn obstacle_to_saturation<P: Process>(
@@ -86,17 +72,17 @@ pub fn obstacle_to_saturation<P: Process>(
 
 /// Applies the rules to the successors of the state `row`, which begin at `start`. `is_ignored`
 /// says whether a step with some labels leaves the marks and the stage of that state as they are.
+/// Returns whether a step was left out.
 pub(crate) fn saturate(
     found: &mut Successors,
     start: usize,
     row: &[u32],
     collapsed: &CollapsedStates,
     is_ignored: impl Fn(&[LabelId]) -> bool,
-) -> Pruning {
+) -> bool {
     let width = row.len();
     let end = found.events.len();
     let mut kept = start;
-    let mut piles_up = false;
     for at in start..end {
         let event = collapsed.event(found.events[at]);
         let after = &found.rows[at * width..][..width];
@@ -104,12 +90,7 @@ pub(crate) fn saturate(
         let order = compare(after, row, collapsed).filter(is_invisible);
         match order {
             Some(Ordering::Less | Ordering::Equal) => continue,
-            Some(Ordering::Greater) => {
-                let mut nodes = collapsed.nodes_of(after);
-                piles_up =
-                    nodes.any(|(node, it)| collapsed.component(node, it).len() > MESSAGES_MAX);
-                kept = start;
-            }
+            Some(Ordering::Greater) => kept = start,
             None => {}
         }
         found.events[kept] = found.events[at];
@@ -121,11 +102,7 @@ pub(crate) fn saturate(
     }
     found.events.truncate(kept);
     found.rows.truncate(kept * width);
-    match kept < end {
-        true if piles_up => Pruning::PileUp,
-        true => Pruning::Steps,
-        false => Pruning::Nothing,
-    }
+    kept < end
 }
 
 /// The order of two states, of which the greater covers the other; `None` if neither does.

@@ -13,7 +13,6 @@ use crate::property::Invariant;
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::late::LateReductions;
-use crate::reduce::saturation::Pruning;
 use crate::reduce::symmetry::Symmetry;
 use crate::reduce::transactions::Transactions;
 use crate::report::{Coverage, Limit, Progress, Report, Unrepeatable, Violation};
@@ -541,11 +540,11 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.is_pruned |= !successor_batch.reduced.is_empty();
             successor_batch.reduced.iter().for_each(|id| self.visited.reduce(*id));
         }
-        let prunings = self.successor_batches.iter().map(|batch| batch.pruning);
-        let pruning = prunings.fold(Pruning::Nothing, Pruning::max);
-        self.is_pruned |= pruning != Pruning::Nothing;
+        let is_saturated = self.successor_batches.iter().any(|batch| batch.is_saturated);
+        self.is_pruned |= is_saturated;
         let states = self.visited.len();
-        let begins_again = self.late.as_mut().is_some_and(|it| it.record_batch(pruning, states));
+        let begins_again =
+            self.late.as_mut().is_some_and(|it| it.record_batch(is_saturated, states));
         match self.successor_batches.iter().find_map(|batch| batch.bad_step.clone()) {
             Some((at, event, violation)) => {
                 ControlFlow::Break(End::Violated { violation, at, last: Some(event) })

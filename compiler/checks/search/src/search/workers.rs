@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::ids::{EventId, LabelId, MessageId};
 use crate::observer::Monitor;
 use crate::property::Faults;
-use crate::reduce::saturation::{Pruning, saturate};
+use crate::reduce::saturation::saturate;
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
 use crate::report::{Coverage, Violation};
@@ -65,8 +65,8 @@ pub(crate) struct SuccessorBatch {
     pub(super) partition: Partition,
     /// The states of which only some choices were taken.
     pub(crate) reduced: Vec<StateId>,
-    /// The effect of saturation.
-    pub(crate) pruning: Pruning,
+    /// Whether saturation has left out a step.
+    pub(crate) is_saturated: bool,
     /// The transitions, faults and quiescent states among those explored for the first time.
     pub(crate) tally: Coverage,
     /// The first violation: its state and event.
@@ -87,7 +87,7 @@ impl SuccessorBatch {
         self.marks.clear();
         self.partition.clear();
         self.reduced.clear();
-        self.pruning = Pruning::Nothing;
+        self.is_saturated = false;
         self.tally = Coverage::default();
         self.bad_step = None;
     }
@@ -156,8 +156,8 @@ impl SuccessorBatch {
                 Some(witness_search) => witness_search.keeps(row[width - 1], labels, context.rules),
                 None => context.rules.ignores(labels, context.visited.marks(source)),
             };
-            let pruning = saturate(&mut self.found, start, row, context.collapsed, is_ignored);
-            self.pruning = self.pruning.max(pruning);
+            self.is_saturated |=
+                saturate(&mut self.found, start, row, context.collapsed, is_ignored);
         }
         match context.witness_search {
             Some(witness_search) => self.follow(source, start, context, witness_search),

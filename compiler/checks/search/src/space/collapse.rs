@@ -127,6 +127,9 @@ pub(crate) struct CollapsedStates {
     clock: Option<Clock>,
     /// The environment's component after a tick that may not happen, if there are deadlines.
     refused: Option<ComponentId>,
+    /// The greatest length of a node's component in the initial state, and in any state.
+    initial_length_max: usize,
+    length_max: usize,
     /// The work for long components, as a number of states.
     work: u64,
     /// The number of steps of actions that the cache has not kept.
@@ -159,10 +162,13 @@ impl CollapsedStates {
             network,
             clock: (network.delays == Delays::Timed).then(|| Clock::new(nodes)),
             refused: None,
+            initial_length_max: 0,
+            length_max: 0,
             work: 0,
             uncached_steps: 0,
         };
         let row = table.fold(cache, initial);
+        table.initial_length_max = table.length_max;
         if cache.has_deadlines() {
             table.refused = Some(table.number(cache, table.environment(), &environment::REFUSED));
         }
@@ -271,11 +277,19 @@ impl CollapsedStates {
             if self.open.get(number).is_none() {
                 self.open.push(environment::left(row, self.network));
             }
-        } else if let Some(clock) = &mut self.clock {
+            return number;
+        }
+        self.length_max = self.length_max.max(row.len());
+        if let Some(clock) = &mut self.clock {
             let node = NodeId::new(column.number());
             clock.add(node, number, pause(cache, node, row));
         }
         number
+    }
+
+    /// Returns how many more messages the fullest node has in some state than in the initial one.
+    pub(crate) fn growth_of_components(&self) -> usize {
+        self.length_max - self.initial_length_max
     }
 
     /// The event with that number.

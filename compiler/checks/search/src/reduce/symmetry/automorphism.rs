@@ -245,7 +245,8 @@ impl Automorphism {
         let node = cache.destination(message);
         let message = self.message(message).ok_or(Rejection::Message)?;
         let after = cache.outcome(number).process;
-        // A process gets its image together with those of its actions, unless it is the initial one.
+        // A process gets its image together with those of its actions, unless it is the initial
+        // one.
         let is_initial = cache.fresh(node).is_some_and(|fresh| fresh.process() == after);
         let has_offers = self.processes[node].get(after).is_some() && !is_initial;
         let image = self.processes[node]

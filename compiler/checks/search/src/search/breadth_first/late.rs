@@ -21,6 +21,9 @@ use crate::space::steps::idle::Drops;
 /// in bursts, and each burst would cost another beginning.
 const GROWTH_AFTER_WRONG_DROP: u64 = 3;
 
+/// The number of further messages in flight to one node above which they count as piling up.
+const PILED_MESSAGES_MAX: usize = 256;
+
 /// The sums over the searches that were discarded.
 #[derive(Default)]
 pub(super) struct Discarded {
@@ -128,6 +131,12 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             && transactions.are_outdated(self.observer.rules())
         {
             late.record_corrected_transactions();
+            return ControlFlow::Break(End::Corrected);
+        }
+        if self.late_rules().saturation
+            && self.collapsed.growth_of_components() > PILED_MESSAGES_MAX
+        {
+            self.late.as_mut().expect("saturation is a late reduction").give_up_all();
             return ControlFlow::Break(End::Corrected);
         }
         // With liars, a search in single steps has already shown itself too large.
