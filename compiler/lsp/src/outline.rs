@@ -171,9 +171,11 @@ pub fn lenses(program: &Program) -> Vec<Lens> {
     for Item { kind, span, .. } in program.items.iter().chain(&program.properties) {
         match kind {
             // A convergence is a liveness property, which `evc prove` does not handle.
-            ItemKind::Property(property) if property.kind == PropertyKind::Convergence => {
+            ItemKind::Property(property) if property.kind.is_convergence() => {
                 found.push(verify(*span));
             }
+            // A condition claims nothing.
+            ItemKind::Property(property) if property.kind == PropertyKind::Condition => {}
             ItemKind::Property(property) => {
                 found.extend([verify(*span), prove(*span, from_ref(&property.name))]);
             }

@@ -268,6 +268,10 @@ impl Constructs {
         self.patterns([&property.first]);
         self.patterns(&property.second);
         self.patterns(&property.args);
+        for binder in &property.further {
+            self.found.insert("and all");
+            self.patterns([&binder.pattern]);
+        }
         if let Some(with) = &property.with {
             self.patterns(&with.pattern);
             if let Some((state, condition)) = &with.condition {
@@ -519,6 +523,8 @@ fn item_name(kind: &ItemKind) -> &'static str {
             PropertyKind::Invariant => "invariant",
             PropertyKind::PairInvariant => "invariant .. and",
             PropertyKind::MapInvariant => "invariant .. all",
+            PropertyKind::MapConvergence => "convergence .. all",
+            PropertyKind::Condition => "condition",
             PropertyKind::Ordering => "ordering",
             PropertyKind::Consistency => "consistency",
             PropertyKind::Convergence => "convergence",

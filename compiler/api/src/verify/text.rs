@@ -45,7 +45,7 @@ impl Case {
     /// Names the nodes at which a global invariant with a verdict has read a state that they do not
     /// run.
     fn remark_on_foreign_states(&self, claim: Claim, status: &Status) -> Option<String> {
-        if !self.reference.is_global_invariant(claim)
+        if !self.reference.is_global(claim)
             || matches!(status, Status::NotEvaluated(_) | Status::Unasked)
         {
             return None;

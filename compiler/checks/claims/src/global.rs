@@ -4,23 +4,24 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_hir::{Expr, ExprKind, Hir, LocalId, Pat, PatKind, Property, PropertyKind};
-use evc_reference::{Claim, Reference};
+use evc_hir::{BinderRef, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Property, PropertyKind};
+use evc_reference::{Claim, NodeValues, Reference};
 use evc_runtime::{Loc, Value};
 
 use crate::normal::ARGUMENTS;
 use crate::refused::Refused;
 use crate::step::Observed;
 
-/// The class, the nodes and the fields that a global invariant reads.
+/// The classes, the nodes and the fields that a global invariant reads. A convergence `on all` and
+/// a condition read the same.
 #[derive(Clone)]
 pub struct GlobalInvariant {
     /// The claim.
     pub claim: Claim,
-    /// Its class, with the values after each event.
-    pub observed: Observed,
-    /// Its nodes, with their values before any event.
-    first: BTreeMap<Loc, Vec<Value>>,
+    /// The class of each binder that is about states, with the values after each event.
+    pub observed: Vec<Observed>,
+    /// The nodes of each of these binders, with their values before any event.
+    first: Vec<BTreeMap<Loc, Vec<Value>>>,
     /// The fields that it does not read, each with its index and a value that stands for all
     /// others.
     unread: Vec<(usize, Value)>,
@@ -46,27 +47,33 @@ impl GlobalInvariant {
         if !property.variables.is_empty() {
             return Err(Refused::at(reference, property.class.span, ARGUMENTS));
         }
-        let class = hir.state_of_memory(&property.class).unwrap_or_else(|| property.class.clone());
-        let observed = Observed::whole(reference.adopt(class));
-        let first = reference.first_values(claim, nodes, liars).map_err(Refused::new)?;
-        let unread = match first.iter().flat_map(|(_, values)| values).next() {
+        let observed = property.state_binders().map(|BinderRef { class, .. }| {
+            let class = hir.state_of_memory(class).unwrap_or_else(|| class.clone());
+            Observed::whole(reference.adopt(class))
+        });
+        let first = reference.first_values_of_binders(claim, nodes, liars).map_err(Refused::new)?;
+        let unread = match first.iter().flat_map(BTreeMap::values).flatten().next() {
             Some(it) if property.kind == PropertyKind::PairInvariant => unread(hir, property, it),
             _ => Vec::new(),
         };
-        Ok(Self { claim, observed, first: first.into_iter().collect(), unread })
+        Ok(Self { claim, observed: observed.collect(), first, unread })
     }
 
     /// The values that it reads at a node before any event.
-    pub fn first(&self, node: Loc) -> Vec<Value> {
-        self.read(node, self.first.get(&node).into_iter().flatten().cloned().collect())
+    pub fn first(&self, node: Loc) -> NodeValues {
+        let values = |(binder, first): (usize, &BTreeMap<Loc, Vec<Value>>)| {
+            self.read(binder, node, first.get(&node).into_iter().flatten().cloned().collect())
+        };
+        self.first.iter().enumerate().map(values).collect()
     }
 
-    /// The part that it reads of the values at a node: nothing, if it is about other nodes.
+    /// The part that the binder with an index reads of the values at a node: nothing, if it is
+    /// about other nodes.
     ///
     /// # Panics
     /// If the values are not those of its class.
-    pub fn read(&self, node: Loc, mut values: Vec<Value>) -> Vec<Value> {
-        if !self.first.contains_key(&node) {
+    pub fn read(&self, binder: usize, node: Loc, mut values: Vec<Value>) -> Vec<Value> {
+        if !self.first[binder].contains_key(&node) {
             return Vec::new();
         }
         if !self.unread.is_empty() {

@@ -301,7 +301,7 @@ impl Relevant {
 
 /// The expressions of a property.
 fn expressions(property: &Property) -> Vec<&Expr> {
-    let mut exprs = vec![&property.class, &property.body];
+    let mut exprs = Vec::from_iter(property.classes().chain([&property.body]));
     if let Some(with) = &property.with {
         exprs.push(&with.class);
         exprs.extend(with.condition.iter().map(|(_, condition)| condition));

@@ -252,7 +252,8 @@ impl<'h> Outline<'h> {
 
     fn read_lemmas(&mut self, sources: &SourceMap) -> Result<(), Refusal> {
         let hir = self.hir;
-        for property in hir.properties.iter().filter(|it| is_in_proof(sources, it.span)) {
+        let properties = hir.properties.iter().filter(|it| it.is_claim());
+        for property in properties.filter(|it| is_in_proof(sources, it.span)) {
             let form = Form::Invariant(Statement::Property(property));
             let lemma = Lemma::unclaimed(property.name.to_string(), property.span, form);
             self.lemmas.push(Lemma { is_claimed: true, ..lemma });

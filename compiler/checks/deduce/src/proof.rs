@@ -162,7 +162,8 @@ struct Claim {
 fn claims<'h>(task: &Task<'h>, evaluator: &mut Evaluator<'h>) -> Vec<Claim> {
     let hir = task.hir;
     let mut claims = Vec::new();
-    for property in hir.properties.iter().filter(|it| !is_in_proof(task.sources, it.span)) {
+    let properties = hir.properties.iter().filter(|it| it.is_claim());
+    for property in properties.filter(|it| !is_in_proof(task.sources, it.span)) {
         let prefix = property.include.map_or_else(String::new, |it| format!("{}_", hir[it].name));
         let name = format!("{prefix}{}", property.name);
         let parts = evaluator.claim(Statement::Property(property));

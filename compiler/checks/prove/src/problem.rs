@@ -143,6 +143,9 @@ impl Problem {
         let spans = hir.properties.iter().map(|property| property.span);
         for (property, place) in hir.properties.iter().zip(places(spans)) {
             let Some(visibility) = proof_files.of(place) else { continue };
+            if !property.is_claim() {
+                continue;
+            }
             translation.is_lemma = is_in_proof(property.span);
             let own: Vec<Expr> = property.assumptions.iter().filter(is_own).cloned().collect();
             let conjecture = Conjecture {

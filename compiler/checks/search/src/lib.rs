@@ -117,6 +117,7 @@ mod system;
 mod tests;
 mod threads;
 mod timing;
+mod tracking;
 mod walk;
 
 pub use automaton::Automaton;
@@ -129,7 +130,9 @@ pub use liveness::response::Keeping;
 pub use liveness::runs::{StateGraph, ViolatingRun};
 pub use liveness::zeno::has_zeno_run;
 pub use model::{Client, Delays, Failures, Links, Model, ModelError, Network, Stops};
-pub use observer::{BadTransition, Blind, Monitor, MonitorState, Observer, StateJudge, Visibility};
+pub use observer::{
+    BadTransition, Blind, Monitor, MonitorState, Observation, Observer, StateJudge, Visibility,
+};
 pub use property::{Faults, Invariant, Predicate};
 pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;
@@ -151,4 +154,5 @@ pub use search::strategies::{Strategy, explore_with};
 pub use state::State;
 pub use system::{Choice, Colouring, Mention, System, Taken};
 pub use timing::Deadlines;
+pub use tracking::Tracking;
 pub use walk::{Pending, StepHook, Transition, Walk, Work};

@@ -68,7 +68,16 @@ pub trait StateJudge<P: Process> {
     fn observe(&mut self, loc: Loc, process: &P) -> Option<u32>;
 
     /// Whether a state with these observations is legitimate.
-    fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool;
+    fn is_legitimate(&mut self, observation: &Observation<P::Msg>) -> bool;
+}
+
+/// All that a [`StateJudge`] sees of a state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Observation<M> {
+    /// The nodes that matter, each with the number of its observation.
+    pub nodes: Vec<(Loc, u32)>,
+    /// The undelivered messages that the system [tracks](crate::Tracking), with their receivers.
+    pub undelivered: Vec<(Loc, M)>,
 }
 
 /// An observer that gives no labels.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use evc_runtime::{Fault, Loc};
+use evc_runtime::Fault;
 
 use crate::observer::BadTransition;
 use crate::system::Choice;
@@ -47,8 +47,9 @@ pub struct Counterexample<M> {
 pub enum Violation {
     /// The invariant with that name does not hold in the last state.
     Invariant(String),
-    /// The [judge](crate::Observer::state_judge) refuses the last state, with these observations.
-    Illegitimate(Vec<(Loc, u32)>),
+    /// The [judge](crate::Observer::state_judge) refuses the last state, which is the last one that
+    /// it has refused.
+    Illegitimate,
     /// The process step of the last choice faults.
     Fault(Fault),
     /// The step of the last choice has a label that is a bad transition of the observer's monitor.

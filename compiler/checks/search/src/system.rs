@@ -11,6 +11,7 @@ use crate::lies::{Lie, Lies};
 use crate::model::{Client, Delays, Failures, Links, Model, ModelError, Network};
 use crate::state::{InFlight, Node, State};
 use crate::timing::{Deadlines, Tick, Timing, Trigger};
+use crate::tracking::Tracking;
 
 #[cfg(test)]
 mod tests;
@@ -104,6 +105,7 @@ pub struct System<P: Process> {
     pub(crate) lies: Arc<Lies<P::Msg>>,
     pub(crate) deadlines: Option<Deadlines<P::Msg>>,
     pub(crate) mentions: fn(&P::Msg) -> Vec<Mention>,
+    pub(crate) tracking: Option<Tracking<P::Msg>>,
     /// The nodes whose process exists only for the observer.
     vacant: Arc<BTreeSet<Loc>>,
 }
@@ -150,6 +152,7 @@ impl<P: Process> System<P> {
             lies: Lies::none().into(),
             deadlines: None,
             mentions: |_| Vec::new(),
+            tracking: None,
             vacant: Arc::default(),
         };
         for (to, msg) in initial {
@@ -269,6 +272,18 @@ impl<P: Process> System<P> {
     #[must_use]
     pub fn with_mentions(self, mentions: fn(&P::Msg) -> Vec<Mention>) -> Self {
         Self { mentions, ..self }
+    }
+
+    /// The same system, whose states in a search also know some undelivered messages. Such a search
+    /// must have no reductions, because none of them keeps these messages.
+    #[must_use]
+    pub fn with_tracking(self, tracking: Tracking<P::Msg>) -> Self {
+        Self { tracking: Some(tracking), ..self }
+    }
+
+    /// Whether its states know some undelivered messages.
+    pub fn tracks_messages(&self) -> bool {
+        self.tracking.is_some()
     }
 
     /// The same system, in which the processes of these nodes exist only for the observer. A

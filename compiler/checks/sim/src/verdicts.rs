@@ -8,6 +8,7 @@ use evc_deployment::Deployment;
 use evc_reference::judge::Obstacle;
 use evc_reference::partial::PartialOrder;
 use evc_reference::{Claim, Reference, Run, Verdict};
+use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc};
 
 use crate::error::{Outcome, invalid};
@@ -19,6 +20,8 @@ pub struct Claims {
     claims: Vec<Claim>,
     /// The locations of the configuration at which nodes run.
     nodes: Vec<Loc>,
+    /// The messages that are undelivered before any event.
+    first_messages: Vec<(Loc, Msg)>,
 }
 
 /// The claims with their verdicts.
@@ -40,13 +43,16 @@ impl Claims {
             claims.retain(|claim| named.contains(&reference.name(*claim)));
         }
         let nodes = deployment.config.internal().collect();
-        Ok(Some(Self { reference, claims, nodes }))
+        let first_messages = deployment.first_messages(&reference)?;
+        Ok(Some(Self { reference, claims, nodes, first_messages }))
     }
 
     /// Whether the specification of a deployment claims anything.
     pub fn exist_in(deployment: &Deployment) -> bool {
         let hir = &deployment.analysis.hir;
-        !(hir.properties.is_empty() && hir.guarantees.is_empty() && hir.refinements.is_empty())
+        hir.properties.iter().any(|property| property.is_claim())
+            || !hir.guarantees.is_empty()
+            || !hir.refinements.is_empty()
     }
 
     /// Checks the claims on a run.
@@ -81,7 +87,7 @@ impl Claims {
 
     fn events(&self, run: &simulation::Run) -> Outcome<Run> {
         let events = Run::of(&run.trace).map_err(invalid)?.among(self.nodes.iter().copied());
-        Ok(events.with_cut(run.trace.is_cut()))
+        Ok(events.beginning_with(self.first_messages.clone()).with_cut(run.trace.is_cut()))
     }
 
     /// The words that name the assumptions of each claim, as [`assuming`] returns them.

@@ -5,8 +5,6 @@
 //! Each residual from which a violation can follow is a mark of the search, and each violation is a
 //! bad transition. Global `invariants` need no marks: they test each state.
 
-use std::slice::from_ref;
-
 use evc_claims::{Observed, Refused, StatePredicate};
 use evc_interp::Message;
 use evc_reference::Claim;
@@ -22,6 +20,7 @@ use crate::system::observed_fault::{first_fault, has_report};
 use crate::system::occurring::Occurring;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
+use crate::system::valuation::numbered_from;
 pub(crate) use claim::{Application, MonitoredClaim};
 use invariants::{Invariants, MonitoredInvariant};
 pub(crate) use residuals::Goal;
@@ -96,7 +95,7 @@ impl ClaimMonitor {
         }
         let observe = |claims: &[MonitoredClaim], invariants: &[MonitoredInvariant]| {
             let observed = claims.iter().flat_map(|claim| &claim.observed).chain(&task.compared);
-            let observed = observed.chain(invariants.iter().map(|it| &it.invariant.observed));
+            let observed = observed.chain(invariants.iter().flat_map(|it| &it.invariant.observed));
             task.observe(&observed.cloned().collect::<Vec<_>>(), network)
         };
         let mut observable = match observe(&open, &invariants)? {
@@ -112,10 +111,12 @@ impl ClaimMonitor {
                     .map_err(|_| input("the properties cannot be checked in one search"))?
             }
         };
+        let invariants = Invariants::new(invariants, observable.observations.schema.clone());
         let Observations { declared, classes, .. } = observable.observations;
-        let numbers = (declared + classes - invariants.len()) as u32..;
-        let numbered = invariants.iter().map(|it| it.invariant.clone()).zip(numbers).collect();
+        let first_number = declared + classes - invariants.class_count();
+        let numbered = numbered_from(first_number, invariants.all.iter().map(|it| &it.invariant));
         observable.system.prepare(|loc, process| process.observe(&numbered, loc));
+        task.track_undelivered(&mut observable, numbered.iter().map(|(it, _)| it.claim))?;
         let mut count = 0;
         for claim in &mut open {
             claim.first = count;
@@ -124,7 +125,7 @@ impl ClaimMonitor {
         let monitor = Self {
             observations: observable.observations.clone(),
             claims: open,
-            invariants: Invariants::new(invariants),
+            invariants,
             refused,
             postponed,
             labels: Vec::new(),
@@ -315,7 +316,7 @@ fn classes<'c>(
     claims: &'c [MonitoredClaim],
     invariants: &'c [MonitoredInvariant],
 ) -> impl Iterator<Item = (Claim, &'c [Observed])> {
-    let global = invariants.iter().map(|it| (it.invariant.claim, from_ref(&it.invariant.observed)));
+    let global = invariants.iter().map(|it| (it.invariant.claim, &it.invariant.observed[..]));
     claims.iter().map(|it| (it.claim, &it.observed[..])).chain(global)
 }
 
@@ -336,7 +337,7 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
             }
             labels.push(label);
         }
-        if !seen.values.iter().rev().take(self.invariants.all.len()).all(Vec::is_empty) {
+        if !seen.values.iter().rev().take(self.invariants.class_count()).all(Vec::is_empty) {
             labels.push(self.visible_label());
         }
         labels

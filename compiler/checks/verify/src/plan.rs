@@ -79,7 +79,7 @@ pub fn verify(
     let mut findings = search_once(engines, scope, reference, claims)?;
     for Judgement { claim, status, .. } in &mut findings.claims {
         if *status < Status::Covered
-            && reference.is_global_invariant(*claim)
+            && reference.is_global(*claim)
             && let Some(reason) = dependence_on_foreign_states(engines, scope, reference, *claim)?
         {
             *status = Status::NotEvaluated(reason);
@@ -290,11 +290,22 @@ impl<'a> Plan<'a> {
             reference.is_convergence(*claim)
                 || self.whole.forgets() && reference.is_global_invariant(*claim)
         });
+        // Undelivered messages multiply the states and allow no reductions, so the claims that read
+        // them have rounds of their own.
+        let split = |claims: Vec<Claim>| -> (Vec<_>, Vec<_>) {
+            claims.into_iter().partition(|claim| self.task().reads_undelivered(*claim))
+        };
+        let (convergences_with_messages, convergences) = split(convergences);
+        let (invariants_with_messages, others) = split(others);
         let questions = refinements.into_iter().map(|claim| (Question::Refinement, vec![claim]));
+        let safety = if self.whole.forgets() { Question::Forgetting } else { Question::Safety };
+        let has_messages = !invariants_with_messages.is_empty();
+        let questions = questions.chain([(safety, others)]);
+        let questions = questions.chain(has_messages.then_some((safety, invariants_with_messages)));
         let questions = questions.chain([
-            (if self.whole.forgets() { Question::Forgetting } else { Question::Safety }, others),
             (Question::Liveness, Vec::new()),
             (Question::Convergence, convergences),
+            (Question::Convergence, convergences_with_messages),
             (Question::Zeno, Vec::new()),
             (Question::DeadlineFaults, Vec::new()),
             (Question::Values, Vec::new()),

@@ -3,8 +3,8 @@
 
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{
-    Builtin, Component, DefId, Expr, ExprKind, Guarantee, Hir, Local, LocalId, MessageId,
-    Quantifier,
+    Builtin, Component, DefId, Expr, ExprKind, Guarantee, Hir, Local, LocalId, MessageId, Property,
+    PropertyId, Quantifier,
 };
 use evc_reference::Claim;
 
@@ -12,7 +12,7 @@ use evc_reference::Claim;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoGoal {
     /// Nothing has the name.
-    #[error("there is no proposition, class or message `{name}`")]
+    #[error("there is no condition, proposition, class or message `{name}`")]
     Unknown {
         /// The name.
         name: String,
@@ -32,12 +32,17 @@ pub enum NoGoal {
     },
 }
 
-/// Adds the claim that something never happens: that a proposition is false in every run, that a
-/// class never produces a value, or that a message is never received.
+/// Adds the claim that something never happens: that a condition is never true, that a proposition
+/// is false in every run, that a class never produces a value, or that a message is never received.
 ///
 /// # Errors
 /// If the name is none of these.
 pub fn never(hir: &mut Hir, name: &str) -> Result<Claim, NoGoal> {
+    let is_condition = |it: &Property| !it.is_claim() && it.include.is_none() && it.name == name;
+    // As a claim, a condition already says that no run reaches it.
+    if let Some(index) = hir.properties.iter().position(is_condition) {
+        return Ok(Claim::Property(PropertyId(index as u32)));
+    }
     let happens = goal(hir, name)?;
     let proposition = negated(hir, happens);
     hir.guarantees.push(Guarantee { proposition, assumptions: Vec::new() });
@@ -96,6 +101,8 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     let defs = defs.filter(|def| def.include.is_none() && is_goal(def.scheme.ty));
     let messages = hir.messages.iter().filter(|message| message.include.is_none());
     let known = defs.map(|def| &def.name).chain(messages.map(|message| &message.name));
+    let conditions = hir.properties.iter().filter(|it| !it.is_claim() && it.include.is_none());
+    let known = known.chain(conditions.map(|condition| &condition.name));
     Err(NoGoal::Unknown { name: name.to_owned(), known: known.map(ToString::to_string).collect() })
 }
 

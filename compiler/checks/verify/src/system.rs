@@ -10,5 +10,6 @@ pub(crate) mod process;
 pub(crate) mod program_cache;
 pub(crate) mod setup;
 pub(crate) mod task;
+pub(crate) mod undelivered;
 pub(crate) mod upgrade;
 pub(crate) mod valuation;

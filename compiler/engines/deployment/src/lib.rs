@@ -19,6 +19,7 @@ use evc_interp::{Machine, Program, Unusable};
 use evc_ir::{Direction, System};
 use evc_reference::Reference;
 use evc_runtime::trace::Trace;
+use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Function, Header, Loc, Schema, Value};
 use evc_spec::{self as spec, Analysis, Configuration};
 
@@ -228,6 +229,28 @@ impl Deployment {
     /// The initial messages.
     pub fn messages<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, DeploymentError> {
         Ok(self.config.messages(schema)?)
+    }
+
+    /// The [initial messages](Self::messages) as the definition of the language represents them.
+    ///
+    /// # Errors
+    /// As for [`Self::messages`].
+    pub fn first_messages(
+        &self,
+        reference: &Reference,
+    ) -> Result<Vec<(Loc, Msg)>, DeploymentError> {
+        let schema = reference.schema();
+        let defined = |(to, msg)| {
+            (
+                to,
+                Msg {
+                    header: schema.header(&msg).clone(),
+                    body: schema.body(&msg),
+                    authentic: false,
+                },
+            )
+        };
+        Ok(self.messages(&schema)?.into_iter().map(defined).collect())
     }
 
     /// For each of the [initial messages](Self::messages), when it arrives.

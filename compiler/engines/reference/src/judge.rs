@@ -52,7 +52,7 @@ use evc_hir::{
     Connective, DefId, Expr, ExprKind, Guarantee, LocalId, ParamId, Property, PropertyId,
     PropertyKind, Quantifier, Refinement,
 };
-use evc_runtime::{Fault, Header, Loc, Value};
+use evc_runtime::{Fault, Header, Value};
 
 use crate::equality::structure;
 use crate::heard::{named_messages, uses_any};
@@ -64,6 +64,7 @@ use crate::{Program, Reference, stack};
 
 pub use conditions::Containment;
 use false_part::Assignment;
+pub use property::NodeValues;
 use proposition::Truth;
 pub(crate) use range::Occurring;
 use related::Relations;
@@ -137,10 +138,20 @@ impl Reference {
     /// The properties and guarantees of the specification, in order.
     pub fn claims(&self) -> Vec<Claim> {
         let hir = &self.program.hir;
-        let properties = (0..hir.properties.len() as u32).map(|at| Claim::Property(PropertyId(at)));
+        let properties = self.properties().filter(|claim| !self.is_condition(*claim));
         let guarantees = (0..hir.guarantees.len() as u32).map(Claim::Guarantee);
         let refinements = (0..hir.refinements.len() as u32).map(Claim::Refinement);
         properties.chain(guarantees).chain(refinements).collect()
+    }
+
+    /// Returns the conditions of the specification. As a claim, a condition says that no run
+    /// reaches it, so a run that violates the claim has reached the condition.
+    pub fn conditions(&self) -> Vec<Claim> {
+        self.properties().filter(|claim| self.is_condition(*claim)).collect()
+    }
+
+    fn properties(&self) -> impl Iterator<Item = Claim> + use<> {
+        (0..self.program.hir.properties.len() as u32).map(|at| Claim::Property(PropertyId(at)))
     }
 
     /// The propositions that the specification defines without a `guarantee`.
@@ -249,7 +260,31 @@ impl Reference {
     /// Whether a claim says what holds from some time on.
     pub fn is_convergence(&self, claim: Claim) -> bool {
         let Claim::Property(id) = claim else { return false };
-        self.program.hir[id].kind == PropertyKind::Convergence
+        self.program.hir[id].kind.is_convergence()
+    }
+
+    /// Whether a claim stands for a condition.
+    pub fn is_condition(&self, claim: Claim) -> bool {
+        let Claim::Property(id) = claim else { return false };
+        self.program.hir[id].kind == PropertyKind::Condition
+    }
+
+    /// Whether a claim reads the current states of the nodes that run its classes: it is a global
+    /// invariant, or a convergence `on all`.
+    pub fn is_global(&self, claim: Claim) -> bool {
+        let Claim::Property(id) = claim else { return false };
+        self.program.hir[id].kind.is_global()
+    }
+
+    /// Returns the headers `m` for which the head of a claim has `m'undelivered`.
+    pub fn undelivered_headers(&self, claim: Claim) -> BTreeSet<Header> {
+        let Claim::Property(id) = claim else { return BTreeSet::new() };
+        self.undelivered_headers_of(&self.program.hir[id])
+    }
+
+    fn undelivered_headers_of(&self, property: &Property) -> BTreeSet<Header> {
+        let messages = property.binders().filter_map(|binder| binder.undelivered);
+        messages.map(|message| self.header(message).clone()).collect()
     }
 
     /// Whether a claim is an invariant about the values of several nodes at one moment.
@@ -367,12 +402,12 @@ impl Reference {
         let hir = &self.program.hir;
         let messages = match claim {
             Claim::Property(id) => {
-                let Property { class, with, body, assumptions, .. } = &hir[id];
+                let Property { with, body, assumptions, .. } = &hir[id];
                 let with = with.iter().flat_map(|with| {
                     let condition = with.condition.iter().map(|(_, condition)| condition);
                     [&with.class].into_iter().chain(condition)
                 });
-                named_messages(hir, [class, body].into_iter().chain(with).chain(assumptions))
+                named_messages(hir, hir[id].classes().chain([body]).chain(with).chain(assumptions))
             }
             Claim::Guarantee(_) | Claim::Definition(_) => {
                 named_messages(hir, self.assumptions(claim).iter().chain(self.proposition(claim)))
@@ -505,8 +540,8 @@ struct Judge<'a> {
     assumed: BTreeMap<DefId, Assumed>,
     /// Whether the run is an excerpt: only the values of the observed classes are known.
     is_excerpt: bool,
-    /// The values of the class of a property at each node, if only these are known.
-    states: Option<Vec<(Loc, Bag)>>,
+    /// The moment that a property is judged in, if nothing else of the run is known.
+    states: Option<property::Moment>,
 }
 
 impl<'a> Judge<'a> {

@@ -67,6 +67,7 @@ pub mod run;
 pub mod schema;
 pub mod spelling;
 mod stack;
+mod traffic;
 pub mod upgrade;
 pub mod watch;
 
@@ -82,7 +83,7 @@ use evc_hir::{self as hir, Expr, Hir, MessageId, ParamId};
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, FaultKind, Fixed, Header, Loc, Site, Value};
 
-pub use judge::{Claim, NoClaim, Vacuity, Verdict};
+pub use judge::{Claim, NoClaim, NodeValues, Vacuity, Verdict};
 use meaning::Class;
 use meaning::{Env, Meaning, Part};
 pub use ordering::{Event, EventId, EventOrdering, NotCausal, Receipt};
@@ -91,6 +92,7 @@ pub use placement::{ForeignStates, StateInstance};
 pub use process::{Carrier, ReferenceProcess};
 pub use run::{Output, Run};
 pub use schema::Messages;
+pub use traffic::Addressed;
 pub use watch::{Seen, StateValues, Watch};
 
 /// Why a specification cannot be evaluated.

@@ -20,6 +20,7 @@ use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc};
 
 use crate::partial::{Gap, Partial, PartialOrder, Point};
+use crate::traffic::Traffic;
 use crate::upgrade::{Takeover, Upgrade};
 
 /// The events of a finished run, in order, identified by index.
@@ -33,6 +34,8 @@ pub struct Run {
     fresh_starts: BTreeMap<Loc, Vec<u64>>,
     /// The outputs.
     outputs: Vec<(Sent, Output)>,
+    /// The messages that each event has received and sent to nodes.
+    traffic: Traffic,
     /// Further messages whose values count as occurring.
     others: Vec<Msg>,
     /// The liars. Messages to them are no outputs, because claims are about honest locations.
@@ -183,6 +186,19 @@ impl Run {
         self
     }
 
+    /// The same run, which has begun with these messages in flight. Without this call, its
+    /// undelivered messages are unknown.
+    #[must_use]
+    pub fn beginning_with(mut self, first_messages: Vec<(Loc, Msg)>) -> Self {
+        self.traffic.first = Some(first_messages);
+        self
+    }
+
+    /// Returns the messages that its events have received and sent to nodes.
+    pub(crate) fn traffic(&self) -> &Traffic {
+        &self.traffic
+    }
+
     /// The same run, as the beginning of longer ones if it `is_cut`. A cut run violates a claim
     /// only if no later event can fulfil the claim.
     #[must_use]
@@ -233,6 +249,11 @@ impl Run {
             life.map_or(&[][..], |life| &life.received)
         };
         all.iter().filter(|loc| !stopped.contains(loc)).map(|loc| (*loc, received(loc))).collect()
+    }
+
+    /// Whether a node has crashed or stopped by the end.
+    pub(crate) fn has_stopped(&self, node: Loc) -> bool {
+        self.end.stopped.contains(&node)
     }
 
     /// The locations at which nodes were started, or have events.
@@ -302,6 +323,7 @@ impl Run {
         let mut outputs = outputs.peekable();
         let mut run = Self { lives: self.lives.clone(), end: self.end.clone(), ..Self::default() };
         run.fresh_starts.clone_from(&self.fresh_starts);
+        run.traffic.clone_from(&self.traffic);
         run.others.clone_from(&self.others);
         run.liars.clone_from(&self.liars);
         run.changed.clone_from(&self.changed);
@@ -382,6 +404,7 @@ impl Run {
             send: None,
             is_delayed: false,
         });
+        self.traffic.record(record, &self.liars);
         let is_output = |send: &SendRecord| send.external && !self.liars.contains(&send.to);
         let external = record.sends.iter().enumerate().filter(|(_, send)| is_output(send));
         self.outputs.extend(external.map(|(number, send)| {

@@ -36,6 +36,7 @@ pub use crate::selection::Selection;
 pub use crate::source::Source;
 pub use crate::ty::TypeDefId;
 use crate::ty::{Con, Record, Scheme, TyId, Types, View};
+pub use crate::walk::BinderRef;
 
 /// A whole specification, with all that it includes.
 ///
@@ -614,6 +615,11 @@ pub struct Property {
     /// For an invariant about the map of all nodes' values, the function that builds this map from
     /// a function of the location and a bag of locations.
     pub tabulation: Option<Expr>,
+    /// The message, if the first binder of a head with `all` is about its undelivered copies. The
+    /// class is then the base class of that message.
+    pub undelivered: Option<MessageId>,
+    /// The binders after the first, in a head with `all`.
+    pub further: Vec<Binder>,
     /// The class that a progress or memory property is about.
     pub with: Option<With>,
     /// The statement, a `Prop`.
@@ -631,6 +637,33 @@ pub struct Property {
     pub doc: Option<String>,
     /// Where its name is declared.
     pub span: Span,
+}
+
+/// `all m in X @ nodes`, in the head of a property about several nodes.
+#[derive(Clone, Debug)]
+pub struct Binder {
+    /// The pattern for the map of the nodes' values, or for the bag of undelivered messages.
+    pub pattern: Pat,
+    /// The class.
+    pub class: Expr,
+    /// The nodes after `@`, a `Loc Bag` without variables; `None` for all that run the class.
+    pub nodes: Option<Expr>,
+    /// The message, if the binder is about its undelivered copies. The class is then the base class
+    /// of that message.
+    pub undelivered: Option<MessageId>,
+    /// Its parts as evml text.
+    pub text: BinderText,
+}
+
+/// The parts of a binder as evml text.
+#[derive(Clone, Debug)]
+pub struct BinderText {
+    /// The pattern.
+    pub pattern: String,
+    /// The class with its arguments, or `m'undelivered`.
+    pub class: String,
+    /// The nodes after `@`.
+    pub nodes: String,
 }
 
 /// A proposition that the specification claims.

@@ -88,7 +88,9 @@ impl Property {
             }
             PropertyKind::Convergence
             | PropertyKind::PairInvariant
-            | PropertyKind::MapInvariant => return None,
+            | PropertyKind::MapInvariant
+            | PropertyKind::MapConvergence
+            | PropertyKind::Condition => return None,
         }
         Some(hypotheses)
     }

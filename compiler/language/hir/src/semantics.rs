@@ -35,7 +35,8 @@ pub fn statements(program: &ast::Program, hir: &Hir) -> String {
     let view = Semantics { hir, texts: &texts };
     let mut found: Vec<Statement> = view.definitions();
     if !texts.options.iter().any(|option| option == "noprop") {
-        found.extend(hir.properties.iter().map(|property| view.property(property)));
+        let claims = hir.properties.iter().filter(|it| it.is_claim());
+        found.extend(claims.map(|property| view.property(property)));
     }
     found.extend(hir.guarantees.iter().map(|claim| view.guarantee(claim)));
     found.extend(hir.refinements.iter().map(|refinement| view.refinement(refinement)));
@@ -50,7 +51,9 @@ pub fn statements(program: &ast::Program, hir: &Hir) -> String {
 pub fn statement(program: &ast::Program, hir: &Hir, declared: Span) -> Option<String> {
     let texts = Texts::read(program);
     let view = Semantics { hir, texts: &texts };
-    if let Some(property) = hir.properties.iter().find(|property| property.span == declared) {
+    if let Some(property) = hir.properties.iter().find(|property| property.span == declared)
+        && property.is_claim()
+    {
         return Some(view.property(property).to_string());
     }
     let at = hir.defs.iter().position(|def| def.span == declared)?;

@@ -7,7 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use evc_base::Span;
 
 use crate::ty::{GenericId, TyId, Types};
-use crate::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property, With};
+use crate::{
+    Expr, ExprKind, LocalId, MessageId, ParamId, Pat, PatKind, Property, PropertyKind, With,
+};
 
 /// The pattern of the expressions without subexpressions.
 macro_rules! leaf {
@@ -411,7 +413,65 @@ impl Expr {
     }
 }
 
+/// A binder of a property, whether it is the first or a further one.
+#[derive(Clone, Copy)]
+pub struct BinderRef<'p> {
+    /// The pattern for the value, for the map of the nodes' values, or for the undelivered
+    /// messages.
+    pub pattern: &'p Pat,
+    /// The class.
+    pub class: &'p Expr,
+    /// The nodes after `@`.
+    pub nodes: Option<&'p Expr>,
+    /// The message, if the binder is about its undelivered copies.
+    pub undelivered: Option<MessageId>,
+    /// The pattern as evml text.
+    pub pattern_text: &'p str,
+    /// The class as evml text.
+    pub class_text: &'p str,
+    /// The nodes as evml text.
+    pub nodes_text: &'p str,
+}
+
 impl Property {
+    /// Returns the binders of the head: one for `on all m in X`, two with `and all n in Y`.
+    pub fn binders(&self) -> impl Iterator<Item = BinderRef<'_>> {
+        let first = BinderRef {
+            pattern: &self.first,
+            class: &self.class,
+            nodes: self.nodes.as_ref(),
+            undelivered: self.undelivered,
+            pattern_text: &self.text.first,
+            class_text: &self.text.class,
+            nodes_text: &self.text.nodes,
+        };
+        let further = self.further.iter().map(|binder| BinderRef {
+            pattern: &binder.pattern,
+            class: &binder.class,
+            nodes: binder.nodes.as_ref(),
+            undelivered: binder.undelivered,
+            pattern_text: &binder.text.pattern,
+            class_text: &binder.text.class,
+            nodes_text: &binder.text.nodes,
+        });
+        std::iter::once(first).chain(further)
+    }
+
+    /// Returns the binders that are about states, not about undelivered messages.
+    pub fn state_binders(&self) -> impl Iterator<Item = BinderRef<'_>> {
+        self.binders().filter(|binder| binder.undelivered.is_none())
+    }
+
+    /// Whether it claims something. A condition only names some states.
+    pub fn is_claim(&self) -> bool {
+        self.kind != PropertyKind::Condition
+    }
+
+    /// Returns the classes of all binders.
+    pub fn classes(&self) -> impl Iterator<Item = &Expr> {
+        self.binders().map(|binder| binder.class)
+    }
+
     /// Replaces variables by parameters.
     pub fn apply(&mut self, params: &BTreeMap<LocalId, ParamId>) {
         let with = self.with.iter_mut().flat_map(|With { class, condition, .. }| {

@@ -184,5 +184,6 @@ fn definition(hir: &Hir, def: &Def) -> Option<String> {
 }
 
 fn property(property: &Property) -> String {
-    format!("{} {} in {}", property.kind.keyword(), property.name, property.text.class)
+    let classes: Vec<&str> = property.binders().map(|binder| binder.class_text).collect();
+    format!("{} {} in {}", property.kind.keyword(), property.name, classes.join(" and "))
 }

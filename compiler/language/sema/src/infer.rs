@@ -7,6 +7,7 @@
 mod action;
 mod argument;
 mod arms;
+mod binder;
 mod branches;
 mod build;
 mod carry;

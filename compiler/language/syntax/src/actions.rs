@@ -334,41 +334,102 @@ impl Builder {
             self.irrefutable(pattern);
         }
         let body = *body;
-        let property = Property { kind, name, first, second, class, args, nodes: None, with, body };
+        let further = Vec::new();
+        let property =
+            Property { kind, name, first, second, class, args, nodes: None, further, with, body };
         Box::new(ItemKind::Property(property))
     }
 
-    /// An invariant. `all m` is no pattern that it could have otherwise, so `all` is not reserved.
-    #[allow(clippy::boxed_local, reason = "the parser keeps large values in boxes")]
-    pub(crate) fn invariant(
+    /// An invariant, a convergence or a condition. `written` is the kind of its keyword, which the
+    /// head may refine: `invariant i on all m` is a [`PropertyKind::MapInvariant`].
+    #[allow(
+        clippy::boxed_local,
+        clippy::vec_box,
+        reason = "the parser keeps large values in boxes"
+    )]
+    pub(crate) fn about_states(
         &mut self,
+        written: PropertyKind,
         name: Name,
         first: Box<Pattern>,
         second: Option<Box<Pattern>>,
         observed: Box<(Name, Vec<Pattern>)>,
         nodes: Option<Box<Expr>>,
+        further: Vec<Box<Binder>>,
         body: Box<Expr>,
     ) -> Box<ItemKind> {
-        let (kind, first) = match first.kind {
-            _ if second.is_some() => (PropertyKind::PairInvariant, first),
-            PatternKind::Constructor(word, map) if word.text == "all" => {
-                (PropertyKind::MapInvariant, map)
-            }
-            _ => (PropertyKind::Invariant, first),
+        let head = first.span;
+        let (first, is_on_all) = match second {
+            Some(_) => (first, false),
+            None => without_all(first),
         };
+        let kind = match written {
+            PropertyKind::Invariant if is_on_all => PropertyKind::MapInvariant,
+            PropertyKind::Invariant if second.is_some() => PropertyKind::PairInvariant,
+            PropertyKind::Convergence if is_on_all => PropertyKind::MapConvergence,
+            _ => written,
+        };
+        let keyword = kind.keyword();
+        if !is_on_all && (kind == PropertyKind::Condition || !further.is_empty()) {
+            let title = format!("this {keyword} needs the values of all nodes");
+            let help = format!(
+                "write `{keyword} {} on all x in X'state`, and `and all y in Y'state` for each \
+                 further class",
+                name.text
+            );
+            self.diagnostics.push(Diagnostic::error(codes::SYNTAX, head, title).help(help));
+        } else if let Some(nodes) = nodes.as_ref().filter(|_| !kind.is_global()) {
+            let title = format!("this {keyword} cannot name its nodes");
+            let help = if kind == PropertyKind::Invariant {
+                "write `on a and b` for any two of these nodes, or `on all m` for the map of their \
+                 values"
+            } else {
+                "write `on all m` for the map of the values of these nodes"
+            };
+            self.diagnostics.push(Diagnostic::error(codes::SYNTAX, nodes.span, title).help(help));
+        }
+        if kind.is_on_all() && (kind != PropertyKind::MapInvariant || !further.is_empty()) {
+            self.reject_class_arguments(&observed.1);
+        }
+        // After an error above, the property has the form that the later phases expect of its kind.
+        let second = second.filter(|_| !kind.is_on_all());
         let mut item = self.property(kind, name, first, second, observed, None, body);
-        match (&mut *item, nodes) {
-            (_, Some(nodes)) if kind == PropertyKind::Invariant => {
-                let title = "only an invariant about several nodes can name its nodes";
-                let help = "write `on a and b` for any two of these nodes, or `on all m` for the \
-                            map of their values";
-                self.diagnostics
-                    .push(Diagnostic::error(codes::SYNTAX, nodes.span, title).help(help));
-            }
-            (ItemKind::Property(property), nodes) => property.nodes = nodes.map(|nodes| *nodes),
-            _ => unreachable!("it was built as a property"),
+        let ItemKind::Property(property) = &mut *item else { unreachable!("it is a property") };
+        property.nodes = nodes.filter(|_| kind.is_global()).map(|nodes| *nodes);
+        if kind.is_on_all() {
+            property.further = further.into_iter().map(|binder| *binder).collect();
         }
         item
+    }
+
+    /// `all y in Y @ nodes`, after an `and`.
+    #[allow(clippy::boxed_local, reason = "the parser keeps large values in boxes")]
+    pub(crate) fn binder(
+        &mut self,
+        pattern: Box<Pattern>,
+        observed: Box<(Name, Vec<Pattern>)>,
+        nodes: Option<Box<Expr>>,
+    ) -> Box<Binder> {
+        let (pattern, is_on_all) = without_all(pattern);
+        let (class, args) = *observed;
+        if !is_on_all {
+            let title = "a further class needs `all`";
+            let help = "write `on all x in X'state and all y in Y'state`, for the maps from the \
+                        nodes to their values";
+            self.diagnostics.push(Diagnostic::error(codes::SYNTAX, pattern.span, title).help(help));
+        }
+        self.irrefutable(&pattern);
+        self.reject_class_arguments(&args);
+        Box::new(Binder { pattern: *pattern, class, nodes: nodes.map(|nodes| *nodes) })
+    }
+
+    /// Reports the arguments of a class in a head that cannot quantify over them.
+    fn reject_class_arguments(&mut self, args: &[Pattern]) {
+        if let Some(first) = args.first() {
+            let title = "a class in this head cannot have arguments";
+            let help = "name the class with its arguments, as in `class First = Votes 1 ;;`";
+            self.diagnostics.push(Diagnostic::error(codes::SYNTAX, first.span, title).help(help));
+        }
     }
 
     /// An argument of a constant.
@@ -602,5 +663,14 @@ impl Builder {
             transitions.push((transition, class));
         }
         self.expr(l, ExprKind::State { kind, init: Box::new(init), transitions }, r)
+    }
+}
+
+/// Takes `m` out of `all m`, and says whether the pattern had that form. No property could have
+/// such a pattern otherwise, so `all` is not reserved.
+fn without_all(pattern: Box<Pattern>) -> (Box<Pattern>, bool) {
+    match pattern.kind {
+        PatternKind::Constructor(word, inner) if word.text == "all" => (inner, true),
+        _ => (pattern, false),
     }
 }

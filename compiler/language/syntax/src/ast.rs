@@ -249,7 +249,7 @@ pub enum ItemKind {
         /// The bindings that see `abs_T` and `rep_T`.
         bindings: Vec<Binding>,
     },
-    /// `invariant`, `ordering`, `consistency`, `convergence`, `progress`, `memory`
+    /// `invariant`, `ordering`, `consistency`, `convergence`, `condition`, `progress`, `memory`
     Property(Property),
     /// A declaration that could not be read; its error is already reported.
     Error(Unread),
@@ -408,12 +408,25 @@ pub struct Property {
     pub class: Name,
     /// The patterns of its arguments.
     pub args: Vec<Pattern>,
-    /// The nodes after `@`, in an invariant about several nodes.
+    /// The nodes after `@`, in a property about several nodes.
     pub nodes: Option<Expr>,
+    /// The binders after the first, in a head that begins with `on all`.
+    pub further: Vec<Binder>,
     /// `with q in X`, for progress and memory.
     pub with: Option<PropertyWith>,
     /// The statement.
     pub body: Expr,
+}
+
+/// `all m in X @ nodes`, after an `and` in the head of a property.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Binder {
+    /// The pattern for the map of the nodes' values, or for the undelivered messages.
+    pub pattern: Pattern,
+    /// The name of the class, or `m'undelivered`.
+    pub class: Name,
+    /// The nodes after `@`.
+    pub nodes: Option<Expr>,
 }
 
 /// The kinds of property.
@@ -423,8 +436,12 @@ pub enum PropertyKind {
     Invariant,
     /// At every moment, the values at any two different nodes satisfy the body.
     PairInvariant,
-    /// At every moment, the map from the nodes to their values satisfies the body.
+    /// At every moment, the maps from the nodes to their values satisfy the body.
     MapInvariant,
+    /// From some time on, these maps satisfy the body.
+    MapConvergence,
+    /// It claims nothing: a run reaches it if these maps satisfy the body at some moment.
+    Condition,
     /// Any two values in local order satisfy the body.
     Ordering,
     /// The same statement as an ordering, for any two values.
@@ -444,15 +461,32 @@ impl PropertyKind {
             Self::Invariant | Self::PairInvariant | Self::MapInvariant => "invariant",
             Self::Ordering => "ordering",
             Self::Consistency => "consistency",
-            Self::Convergence => "convergence",
+            Self::Convergence | Self::MapConvergence => "convergence",
+            Self::Condition => "condition",
             Self::Progress => "progress",
             Self::Memory => "memory",
         }
     }
 
-    /// Whether it is a global invariant: one about the values of several nodes at one moment.
+    /// Whether it is a global invariant: one about the values of several nodes at one moment. A
+    /// condition is checked as the global invariant that no run reaches it.
     pub fn is_global_invariant(self) -> bool {
-        matches!(self, Self::PairInvariant | Self::MapInvariant)
+        matches!(self, Self::PairInvariant | Self::MapInvariant | Self::Condition)
+    }
+
+    /// Whether it says what holds from some time on.
+    pub fn is_convergence(self) -> bool {
+        matches!(self, Self::Convergence | Self::MapConvergence)
+    }
+
+    /// Whether its head begins with `on all`.
+    pub fn is_on_all(self) -> bool {
+        matches!(self, Self::MapInvariant | Self::MapConvergence | Self::Condition)
+    }
+
+    /// Whether it reads the current states of the nodes that run its classes.
+    pub fn is_global(self) -> bool {
+        self.is_on_all() || self == Self::PairInvariant
     }
 }
 

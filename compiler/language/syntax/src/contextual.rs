@@ -23,6 +23,7 @@ const AMBIGUOUS: [&str; 4] = ["enable", "carry", "strongly", "volatile"];
 /// Turns names into keywords where the context reserves them.
 pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
     reserve_in_includes(tokens);
+    reserve_conditions(tokens);
     let is_used =
         |token: &Spanned<'_>| matches!(token.1, Token::Ident(name) if word(name).is_some());
     if !tokens.iter().any(is_used) {
@@ -67,6 +68,21 @@ fn reserve_in_includes(tokens: &mut [Spanned<'_>]) {
         };
         if let Some(word @ Token::Ident("as")) = next.get_mut(after_file) {
             **word = Token::As;
+        }
+    }
+}
+
+/// Marks each `condition` that begins a property, as in `condition small on`. The others continue a
+/// `progress`, so they must not end a declaration.
+fn reserve_conditions(tokens: &mut [Spanned<'_>]) {
+    for at in 0..tokens.len() {
+        let is_condition = tokens.get(at).is_some_and(|(_, token, _)| *token == Token::Condition);
+        if is_condition
+            && following(tokens, at, 1).is_some_and(|name| is_name(&name))
+            && following(tokens, at, 2) == Some(Token::On)
+            && let Some((_, token, _)) = tokens.get_mut(at)
+        {
+            *token = Token::ConditionProperty;
         }
     }
 }

@@ -328,7 +328,7 @@ fn binding<const N: usize>(head: &str, b: &Binding, body: [Node; N]) -> Node {
 }
 
 fn property(p: &Property) -> Node {
-    let on = if p.kind == PropertyKind::MapInvariant { "on-all" } else { "on" };
+    let on = if p.kind.is_on_all() { "on-all" } else { "on" };
     let on = list(on, std::iter::once(&p.first).chain(&p.second).map(pattern));
     let observed = list("in", std::iter::once(leaf(&p.class)).chain(p.args.iter().map(pattern)));
     let with = p.with.iter().map(|with| {
@@ -338,7 +338,11 @@ fn property(p: &Property) -> Node {
         list("with", input.chain([leaf(&with.class)]).chain(condition))
     });
     let nodes = p.nodes.iter().map(|nodes| list("@", [expr(nodes)]));
-    let head = [leaf(&p.name), on, observed].into_iter().chain(nodes).chain(with);
+    let further = p.further.iter().map(|binder| {
+        let nodes = binder.nodes.iter().map(|nodes| list("@", [expr(nodes)]));
+        list("and-all", [pattern(&binder.pattern), leaf(&binder.class)].into_iter().chain(nodes))
+    });
+    let head = [leaf(&p.name), on, observed].into_iter().chain(nodes).chain(further).chain(with);
     list(p.kind.keyword(), head.chain([expr(&p.body)]))
 }
 

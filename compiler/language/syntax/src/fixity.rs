@@ -250,8 +250,14 @@ impl<'d> Grouper<'d> {
 
     fn property(&mut self, property: &mut Property) {
         property.nodes.iter_mut().for_each(|nodes| self.expr(nodes));
+        for nodes in property.further.iter_mut().flat_map(|binder| &mut binder.nodes) {
+            self.expr(nodes);
+        }
         let outside = self.scope.enter();
         self.pattern(&mut property.first);
+        for binder in &mut property.further {
+            self.pattern(&mut binder.pattern);
+        }
         property.second.iter_mut().for_each(|p| self.pattern(p));
         self.patterns(&mut property.args);
         if let Some(with) = &mut property.with {

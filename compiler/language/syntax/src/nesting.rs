@@ -331,6 +331,7 @@ fn declares_type(token: &Token<'_>) -> bool {
             | Token::Invariant
             | Token::Ordering
             | Token::Consistency
+            | Token::ConditionProperty
             | Token::Convergence
             | Token::Progress
             | Token::MemoryProperty

@@ -224,6 +224,13 @@ fn in_property<'t>(property: &'t Property, visit: &mut dyn FnMut(Part<'t>)) {
     visit(Part::Name(&property.class));
     property.args.iter().for_each(|arg| visit(Part::Pattern(arg)));
     property.nodes.iter().for_each(|nodes| visit(Part::Expr(nodes)));
+    for binder in &property.further {
+        visit(Part::Pattern(&binder.pattern));
+        visit(Part::Name(&binder.class));
+        if let Some(nodes) = &binder.nodes {
+            visit(Part::Expr(nodes));
+        }
+    }
     if let Some(with) = &property.with {
         with.pattern.iter().for_each(|pattern| visit(Part::Pattern(pattern)));
         visit(Part::Name(&with.class));

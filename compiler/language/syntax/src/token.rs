@@ -101,6 +101,8 @@ pub enum Token<'s> {
     Volatile,
     /// `by` in a `carry`.
     By,
+    /// `condition`, where a property begins.
+    ConditionProperty,
     /// `convergence`, where a property begins.
     Convergence,
     /// `after` in an `enable`.
@@ -524,6 +526,7 @@ impl Token<'_> {
             Self::Invariant
                 | Self::Ordering
                 | Self::Consistency
+                | Self::ConditionProperty
                 | Self::Convergence
                 | Self::Progress
                 | Self::MemoryProperty

@@ -18,6 +18,13 @@ impl Translation {
         property: &Property,
         assumed: &[Expr],
     ) -> Translated<Claim> {
+        if let Some(binder) = property.binders().find(|binder| binder.undelivered.is_some()) {
+            return refuse(binder.class.span, "proofs cannot count undelivered messages");
+        }
+        if let Some(binder) = property.further.first() {
+            let reason = "a proof reads one class: write a proposition about the events of both";
+            return refuse(binder.class.span, reason);
+        }
         let mut claim = self.claim(assumed, |this| this.global_clause(property))?;
         if let (Some(_), Some(nodes)) = (&property.tabulation, &property.nodes) {
             let loc = self.hir.types.atom(Con::Loc);

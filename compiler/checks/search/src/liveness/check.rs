@@ -97,7 +97,8 @@ impl<P: Process> LivenessCheck<P> {
     ) -> Option<ViolatingRun<P::Msg>> {
         let observations = StateObservations::new(&self.rows, &self.expander, judge);
         self.runs.shortest(stops, |graph, work| {
-            let illegitimate = observations.illegitimate(judge, &graph.stopping);
+            let illegitimate =
+                observations.illegitimate(&self.expander.cache, judge, &graph.stopping);
             convergence::violating_path(graph, &illegitimate, keeping, work)
         })
     }

@@ -6,24 +6,33 @@
 
 use std::collections::BTreeMap;
 
-use evc_runtime::{Loc, Process};
+use evc_runtime::Process;
 
-use crate::ids::{NodeId, NodeState};
+use crate::ids::{MessageId, NodeId, NodeState};
 use crate::liveness::product::Product;
 use crate::liveness::response::fairness::SccMap;
 use crate::liveness::response::{Keeping, Unfulfilled, ViolatingPath};
 use crate::liveness::state_graph::Graph;
-use crate::observer::{Monitor, StateJudge};
+use crate::observer::{Monitor, Observation, StateJudge};
 use crate::space::expand::StateExpander;
 use crate::space::state_table::StateTable;
+use crate::space::steps::TransitionCache;
 
 #[cfg(test)]
 mod tests;
 
+/// The observation of one state.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Observed {
+    /// The nodes that matter, each with the number of its observation.
+    nodes: Vec<(NodeId, u32)>,
+    undelivered: Vec<MessageId>,
+}
+
 /// The observations in each state.
 pub(super) struct StateObservations {
-    /// The distinct observations of whole states, at the nodes that matter, with their numbers.
-    all: BTreeMap<Vec<(NodeId, Loc, u32)>, u32>,
+    /// The distinct observations of whole states, with their numbers.
+    all: BTreeMap<Observed, u32>,
     /// For each state, the number of its observations.
     of: Vec<u32>,
 }
@@ -40,13 +49,15 @@ impl StateObservations {
             let loc = cache.loc(node);
             let process = NodeState::of(collapsed.component(node, component)).process();
             let observe = || judge.observe(loc, cache.known_process(process)?);
-            known.entry((node, process)).or_insert_with(observe).map(|number| (node, loc, number))
+            known.entry((node, process)).or_insert_with(observe).map(|number| (node, number))
         };
         let mut all = BTreeMap::new();
         let of = (0..rows.len() as u32).map(|state| {
-            let nodes = collapsed.nodes_of(rows.get(state));
+            let row = rows.get(state);
+            let nodes = collapsed.nodes_of(row).filter_map(&mut observed).collect();
+            let undelivered = collapsed.undelivered(row).collect();
             let next = all.len() as u32;
-            *all.entry(nodes.filter_map(&mut observed).collect()).or_insert(next)
+            *all.entry(Observed { nodes, undelivered }).or_insert(next)
         });
         Self { of: of.collect(), all }
     }
@@ -54,14 +65,18 @@ impl StateObservations {
     /// For each state, whether it is illegitimate if the `stopped` nodes are ignored.
     pub(super) fn illegitimate<P: Process>(
         &self,
+        cache: &TransitionCache<'_, P>,
         judge: &mut dyn StateJudge<P>,
         stopped: &[NodeId],
     ) -> Vec<bool> {
         let mut illegitimate = vec![false; self.all.len()];
-        for (observed, number) in &self.all {
-            let running = observed.iter().filter(|(node, ..)| !stopped.contains(node));
-            let observed: Vec<_> = running.map(|(_, loc, number)| (*loc, *number)).collect();
-            illegitimate[*number as usize] = !judge.is_legitimate(&observed);
+        for (Observed { nodes, undelivered }, number) in &self.all {
+            let running = nodes.iter().filter(|(node, _)| !stopped.contains(node));
+            let observation = Observation {
+                nodes: running.map(|(node, number)| (cache.loc(*node), *number)).collect(),
+                undelivered: undelivered.iter().map(|message| cache.addressed(*message)).collect(),
+            };
+            illegitimate[*number as usize] = !judge.is_legitimate(&observation);
         }
         self.of.iter().map(|number| illegitimate[*number as usize]).collect()
     }

@@ -135,6 +135,8 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
     progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Result<Report<P::Msg>, Unrepeatable> {
     let Reduction { quotient, symmetry, orders } = reduction;
+    let is_plain = quotient.is_none() && symmetry.is_none();
+    assert!(is_plain || !system.tracks_messages(), "no reduction keeps undelivered messages");
     let mut search = Search::new(system, quotient, &[], options, observer, progress);
     if matches!(orders, Orders::All) {
         search.cache.keep_idle_messages();
@@ -579,14 +581,18 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             let broken = self.invariants.iter().find(|invariant| !(invariant.holds)(&state))?;
             return Some(Violation::Invariant(broken.name.clone()));
         };
-        legitimacy.test(collapsed.nodes_of(row), cache, collapsed, judge).or_else(|| {
-            let orbits = &self.symmetry.as_ref()?.orbits;
-            (0..orbits.automorphisms.len()).find_map(|automorphism| {
-                let image = |node: NodeId| orbits.images.image(row, automorphism, node.column());
-                let components = collapsed.nodes_of(row).map(|(node, _)| (node, image(node)));
-                legitimacy.test(components, cache, collapsed, judge)
+        let undelivered = collapsed.undelivered(row);
+        legitimacy
+            .test(collapsed.nodes_of(row), undelivered.clone(), cache, collapsed, judge)
+            .or_else(|| {
+                let orbits = &self.symmetry.as_ref()?.orbits;
+                (0..orbits.automorphisms.len()).find_map(|automorphism| {
+                    let image =
+                        |node: NodeId| orbits.images.image(row, automorphism, node.column());
+                    let components = collapsed.nodes_of(row).map(|(node, _)| (node, image(node)));
+                    legitimacy.test(components, undelivered.clone(), cache, collapsed, judge)
+                })
             })
-        })
     }
 
     /// Ends the search at the maximum depth. It is incomplete if any state there has successors.

@@ -7,8 +7,8 @@ use evc_runtime::Process;
 use foldhash::fast::FixedState;
 use hashbrown::{HashMap, HashSet};
 
-use crate::ids::{ComponentId, NodeId, NodeState, ProcessId};
-use crate::observer::StateJudge;
+use crate::ids::{ComponentId, Id as _, MessageId, NodeId, NodeState, ProcessId};
+use crate::observer::{Observation, StateJudge};
 use crate::report::Violation;
 use crate::space::collapse::CollapsedStates;
 use crate::space::steps::TransitionCache;
@@ -17,17 +17,19 @@ use crate::space::steps::TransitionCache;
 #[derive(Default)]
 pub(crate) struct Legitimacy {
     observations: HashMap<(NodeId, ProcessId), Option<u32>, FixedState>,
-    /// The observations of the legitimate states, one for each node.
+    /// The observations of the legitimate states: one for each node, and then the numbers of the
+    /// undelivered messages.
     legitimate: HashSet<Vec<Option<u32>>, FixedState>,
     /// The observations of the last state.
     last: Vec<Option<u32>>,
 }
 
 impl Legitimacy {
-    /// The violation, if the state with these components is illegitimate.
+    /// The violation, if the state with these components and undelivered messages is illegitimate.
     pub(crate) fn test<P: Process>(
         &mut self,
         components: impl Iterator<Item = (NodeId, ComponentId)>,
+        undelivered: impl Iterator<Item = MessageId> + Clone,
         cache: &TransitionCache<'_, P>,
         collapsed: &CollapsedStates,
         judge: &mut dyn StateJudge<P>,
@@ -38,13 +40,17 @@ impl Legitimacy {
             let observe = || judge.observe(cache.loc(node), cache.known_process(process)?);
             self.last.push(*self.observations.entry((node, process)).or_insert_with(observe));
         }
+        self.last.extend(undelivered.clone().map(|message| Some(message.number())));
         if self.legitimate.contains(&self.last) {
             return None;
         }
         let nodes = cache.system().initial().nodes.iter().zip(&self.last);
-        let observed: Vec<_> = nodes.filter_map(|(node, it)| Some((node.loc, (*it)?))).collect();
-        if !judge.is_legitimate(&observed) {
-            return Some(Violation::Illegitimate(observed));
+        let observation = Observation {
+            nodes: nodes.filter_map(|(node, it)| Some((node.loc, (*it)?))).collect(),
+            undelivered: undelivered.map(|message| cache.addressed(message)).collect(),
+        };
+        if !judge.is_legitimate(&observation) {
+            return Some(Violation::Illegitimate);
         }
         self.legitimate.insert(self.last.clone());
         None

@@ -405,7 +405,8 @@ impl<P: Process> Walker<'_, '_, P> {
     fn test(&mut self, row: &[u32], event: Option<EventId>) -> ControlFlow<End> {
         let Some(judge) = self.observer.state_judge() else { return ControlFlow::Continue(()) };
         let StateExpander { cache, collapsed } = &self.expander;
-        match self.legitimacy.test(collapsed.nodes_of(row), cache, collapsed, judge) {
+        let undelivered = collapsed.undelivered(row);
+        match self.legitimacy.test(collapsed.nodes_of(row), undelivered, cache, collapsed, judge) {
             Some(violation) => ControlFlow::Break(End::Violated(violation, event)),
             None => ControlFlow::Continue(()),
         }

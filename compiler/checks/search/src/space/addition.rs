@@ -20,6 +20,11 @@ const FACT: u32 = 1 << 31;
 /// The kind of a tick among the changes of the environment, and of the timing in its component.
 const TIMING: u32 = 0b01 << 30;
 
+/// In changes of the environment, the bits that mark a tracked message that is sent or received. In
+/// its component, an undelivered message has the first of them.
+const SENT: u32 = 1 << 29;
+const RECEIVED: u32 = 1 << 28;
+
 /// A change of a node's component.
 pub(crate) enum Change {
     /// A message arrives.
@@ -61,6 +66,27 @@ impl Addition {
     /// Liars learn a fact.
     pub(crate) fn fact(fact: Fact) -> Self {
         Self(FACT | fact)
+    }
+
+    /// A tracked message becomes undelivered.
+    pub(crate) fn sent(message: MessageId) -> Self {
+        assert!(message.number() < RECEIVED, "an id leaves the bits of its kind free");
+        Self(SENT | message.number())
+    }
+
+    /// A tracked message is received.
+    pub(crate) fn received(message: MessageId) -> Self {
+        Self(Self::sent(message).0 ^ SENT ^ RECEIVED)
+    }
+
+    /// The message of a change of the environment, if it is received.
+    pub(crate) fn as_received(self) -> Option<MessageId> {
+        (self.0 & !(RECEIVED - 1) == RECEIVED).then(|| MessageId::new(self.0 ^ RECEIVED))
+    }
+
+    /// The undelivered message of a number in the environment's component, if it is one.
+    pub(crate) fn as_undelivered(number: u32) -> Option<MessageId> {
+        (number & !(RECEIVED - 1) == SENT).then(|| MessageId::new(number ^ SENT))
     }
 
     /// Deadlines and timers begin or end.

@@ -144,9 +144,12 @@ impl CollapsedStates {
     ) -> (Self, Vec<u32>) {
         let network = cache.system().network;
         let nodes = cache.nodes();
-        // Without budgets, facts for liars and deadlines, states need no component for the
-        // environment.
-        let remembers = network.is_harmful() || cache.remembers_lies() || cache.has_deadlines();
+        // Without budgets, facts for liars, deadlines and tracked messages, states need no
+        // component for the environment.
+        let remembers = network.is_harmful()
+            || cache.remembers_lies()
+            || cache.has_deadlines()
+            || cache.system().tracks_messages();
         let mut table = Self {
             columns: (0..=nodes).map(|_| ComponentTable::default()).collect(),
             nodes,
@@ -224,6 +227,18 @@ impl CollapsedStates {
         if self.network.links == Links::Unordered {
             state.flights.sort_unstable_by_key(|(flight, _)| *flight);
         }
+    }
+
+    /// The undelivered messages of a state, if the system tracks some.
+    pub(crate) fn undelivered(
+        &self,
+        row: &[u32],
+    ) -> impl Iterator<Item = MessageId> + Clone + use<'_> {
+        let column = self.environment();
+        let component = (self.width > self.nodes).then(|| component_at(row, column));
+        component
+            .into_iter()
+            .flat_map(move |it| environment::undelivered(self.contents(column, it)))
     }
 
     /// The column of the environment's components, which is the last one.

@@ -15,6 +15,8 @@ pub(crate) struct PackedState {
     pub(crate) nodes: IdVec<NodeId, NodeState>,
     /// The facts that liars know, sorted.
     pub(crate) facts: Vec<Fact>,
+    /// The undelivered messages that the system tracks, sorted. Equal ones are repeated.
+    pub(crate) undelivered: Vec<MessageId>,
     /// The timing, unless it is the initial one.
     pub(crate) timing: Option<TimingId>,
     /// The distinct messages in flight with their counts, sorted. With FIFO links, they are in the

@@ -16,6 +16,7 @@ use crate::lies::Fact;
 use crate::model::{Delays, Links};
 use crate::observer::Observer;
 use crate::offers::offers;
+use crate::space::addition::Addition;
 use crate::space::digest::{Digest, digest};
 use crate::space::interned::{Interned, Pending, Sent, Taken};
 use crate::space::interner::Interner;
@@ -37,6 +38,7 @@ pub(crate) mod idle;
 mod labels;
 mod network;
 pub(crate) mod ticks;
+mod undelivered;
 mod vacant_boots;
 
 /// The result of a process step.
@@ -54,6 +56,8 @@ pub(crate) struct Effect {
     pub(crate) flights: Vec<MessageId>,
     /// The facts that liars learn, sorted.
     pub(crate) facts: Vec<Fact>,
+    /// The changes of the undelivered messages that the system tracks, in their order.
+    pub(crate) traffic: Vec<Addition>,
     /// The labels of the step.
     pub(crate) labels: Vec<LabelId>,
     /// The fault, if the step faulted; then it had no other effect.
@@ -221,6 +225,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             (0..count).for_each(|_| packed.push(flight));
         }
         known.intern_lies();
+        packed.undelivered = known.first_undelivered();
         (known, packed)
     }
 
@@ -569,8 +574,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         }
         let (number, _) = self.effects.number_by(digest, (pending, sends.clone()));
         let effect = self.done_by(pending, sends, observer);
-        let Effect { flights, facts, labels, .. } = &effect;
-        let room = flights.len() + facts.len() + labels.len();
+        let Effect { flights, facts, traffic, labels, .. } = &effect;
+        let room = flights.len() + facts.len() + traffic.len() + labels.len();
         self.effects_bytes += (size_of::<Effect>() + room * size_of::<u32>()) as u64;
         self.done.push(effect.into());
         number
@@ -588,6 +593,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let mut effect =
             Effect { labels: observer.see(loc, &msg, &mut sends), ..Effect::default() };
         effect.facts = self.learned(&sends);
+        effect.traffic = self.traffic(loc, &msg, &sends);
         for send in sends {
             if self.system.lies.replace(send.to, &send.msg) {
                 continue;

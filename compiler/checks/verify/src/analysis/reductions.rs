@@ -74,6 +74,8 @@ impl Reductions {
             (ReductionKind::Symmetry, liars.or(route)),
             (ReductionKind::Saturation, saturation),
         ];
+        let messages = system.tracks_messages().then_some("a claim reads undelivered messages");
+        let obstacles = obstacles.map(|(kind, reason)| (kind, messages.or(reason)));
         let wanted = obstacles.into_iter().filter(|(kind, _)| bounds.reductions.contains(kind));
         let mut reductions = Self {
             obstacles: wanted.filter_map(|(kind, reason)| Some((kind, reason?))).collect(),
@@ -175,7 +177,10 @@ impl Reductions {
         mut analyse: impl FnMut(&mut Exploration<'_>) -> Option<A>,
     ) -> Outcome<Searching<A>> {
         let bounds = &task.bounds;
-        if round.reason == Reason::ManyStates && task.has_transactions_with_liars() {
+        if round.reason == Reason::ManyStates
+            && task.has_transactions_with_liars()
+            && self.allows(bounds, ReductionKind::Order)
+        {
             let wanted = LateRules { transactions: true, ..LateRules::default() };
             let budget = LateBudget { states_min: 0, discarded_percent: DISCARDED_PERCENT };
             self.late = LateReductions::new(&observable.system, &bounds.options(), wanted, budget);

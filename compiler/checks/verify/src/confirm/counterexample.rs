@@ -131,7 +131,8 @@ impl Task<'_> {
     pub(crate) fn run(&self, trace: &Trace) -> Outcome<Run> {
         let upgrade = self.upgrade.map(|upgrade| upgrade.of_trace(trace)).transpose()?;
         let run = Run::of_upgrade(trace, &upgrade.unwrap_or_default()).map_err(input)?;
-        Ok(run.among(self.deployment.config.internal()).knowing(self.messages()?))
+        let run = run.among(self.deployment.config.internal()).knowing(self.messages()?);
+        Ok(run.beginning_with(self.deployment.first_messages(&self.reference)?))
     }
 
     /// Why a run violates a claim, according to the definition of the language; otherwise why it

@@ -126,7 +126,7 @@ impl JudgedRun {
                 // A search computes the states that a node does not run. Only the definition can
                 // tell that the verdict depends on such a state.
                 (Verdict::NotEvaluated(Obstacle::Refined(reason)), Status::Held(_))
-                    if task.reference.is_global_invariant(entry.claim) =>
+                    if task.reference.is_global(entry.claim) =>
                 {
                     entry.status = Status::NotEvaluated(reason);
                 }

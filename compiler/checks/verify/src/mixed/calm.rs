@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use evc_claims::Formula;
 use evc_interp::Message;
 use evc_reference::Claim;
+use evc_runtime::Loc;
 use evc_runtime::rng::Rng;
 use evc_search::{Transition, Walk, Work};
 
@@ -51,6 +52,8 @@ struct Snapshot<'r> {
     /// The claim with the oldest open obligation, and its residuals.
     claim: Claim,
     residuals: Vec<Formula>,
+    /// The undelivered messages that claims read. With losses, they grow although the rest recurs.
+    undelivered: Vec<(Loc, Message)>,
     /// The fair actions that were offered since, and those that were taken, each with its node.
     offered: BTreeSet<(usize, Message)>,
     taken: BTreeSet<(usize, Message)>,
@@ -168,6 +171,7 @@ impl<'r> Snapshot<'r> {
             steps: runner.choices.len(),
             claim,
             residuals: runner.monitors.formulas(claim),
+            undelivered: runner.monitors.undelivered().to_vec(),
             offered: BTreeSet::new(),
             taken: BTreeSet::new(),
         }
@@ -191,5 +195,6 @@ impl<'r> Snapshot<'r> {
             && self.walk.is_like(&runner.walk)
             && self.offered.is_subset(&self.taken)
             && self.residuals == runner.monitors.formulas(self.claim)
+            && self.undelivered == runner.monitors.undelivered()
     }
 }

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use evc_claims::Refused;
+use evc_interp::Message;
 use evc_runtime::Loc;
-use evc_search::StateJudge;
+use evc_search::{Observation, StateJudge};
 
 use crate::rounds::convergence::States;
 use crate::system::process::DifferentialProcess;
@@ -23,14 +24,16 @@ impl ConvergenceMonitor {
     pub(super) fn test<'p>(
         &mut self,
         processes: impl Iterator<Item = (Loc, &'p DifferentialProcess)>,
+        undelivered: &[(Loc, Message)],
         step: usize,
     ) -> Result<(), Refused> {
         let observe = |(loc, process)| {
             let known = self.current.entry(loc).or_insert_with(|| self.judge.observe(loc, process));
             known.map(|number| (loc, number))
         };
-        let state: Vec<_> = processes.filter_map(observe).collect();
-        let is_open = !self.judge.is_legitimate(&state);
+        let nodes = processes.filter_map(observe).collect();
+        let observation = Observation { nodes, undelivered: undelivered.to_vec() };
+        let is_open = !self.judge.is_legitimate(&observation);
         self.open_since = is_open.then(|| self.open_since.unwrap_or(step));
         self.judge.predicate.obstacle.clone().map_or(Ok(()), Err)
     }

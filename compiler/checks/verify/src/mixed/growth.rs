@@ -140,7 +140,8 @@ pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String
 fn measure(task: &Task<'_>, seed: u64, meter: &mut dyn Meter) -> Outcome<Vec<(Part, Grown)>> {
     let (system, _) = task.setup(network(task)).walked_system()?;
     let declared = task.deployment.analysis.hir.messages.len();
-    let mut monitors = Monitors::new(Vec::new(), task.plain.schema(), declared, Vec::new());
+    let mut monitors =
+        Monitors::new(Vec::new(), task.plain.schema(), declared, Vec::new(), Vec::new());
     let mut runner = Runner::new(&system, &mut monitors, Faults::Allowed);
     let rng = &mut Rng::new(seed);
     let policy = Policy::steady(rng, system.network());

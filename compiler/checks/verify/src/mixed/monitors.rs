@@ -12,16 +12,18 @@ use evc_claims::{
 };
 use evc_interp::{Message, Messages};
 use evc_reference::datum::Universe;
-use evc_reference::{Claim, Reference};
+use evc_reference::{Addressed, Claim, Reference};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Schema, Send};
 
 use super::convergence_monitor::ConvergenceMonitor;
 use super::residual_monitor::ResidualMonitor;
+use super::undelivered::Undelivered;
 use crate::rounds::convergence::States;
 use crate::system::observations::output;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
+use crate::system::undelivered::addressed;
 use crate::system::valuation::{ObservedInvariants, Valuation};
 
 /// The budget of a monitor: an initial amount, and an amount for each step, in rewritten formulas.
@@ -69,7 +71,7 @@ impl Monitor {
             let predicate = StatePredicate::new(reference, claim, messages.to_vec());
             Kind::States(task.global_invariant(claim)?, predicate.into(), Vec::new())
         } else if reference.is_convergence(claim) {
-            let judge = States::new(task, reference, claim).map_err(Refused::new)?;
+            let judge = States::new(task, reference, claim).map_err(Refused::new)??;
             let monitor = ConvergenceMonitor { judge, current: BTreeMap::new(), open_since: None };
             Kind::Convergence(monitor.into())
         } else {
@@ -101,8 +103,17 @@ impl Monitor {
             Kind::Rules(joins, _) => &joins.observed,
             Kind::Residuals(residuals) => residuals.observed(),
             Kind::Calls(calls, _) => &calls.observed,
-            Kind::States(invariant, ..) => std::slice::from_ref(&invariant.observed),
-            Kind::Convergence(it) => std::slice::from_ref(&it.judge.class),
+            Kind::States(invariant, ..) => &invariant.observed,
+            Kind::Convergence(it) => &it.judge.classes,
+        }
+    }
+
+    /// The body of the claim, if it is about states.
+    fn predicate(&self) -> Option<&StatePredicate> {
+        match &self.automaton {
+            Kind::States(_, predicate, _) => Some(predicate),
+            Kind::Convergence(convergence) => Some(&convergence.judge.predicate),
+            Kind::Rules(..) | Kind::Residuals(_) | Kind::Calls(..) => None,
         }
     }
 
@@ -124,7 +135,7 @@ impl Monitor {
             }
     }
 
-    fn begin(&mut self, nodes: &[Loc]) -> Result<Effect, Refused> {
+    fn begin(&mut self, nodes: &[Loc], undelivered: &[Addressed]) -> Result<Effect, Refused> {
         match &mut self.automaton {
             Kind::Rules(joins, last) => {
                 joins.begin();
@@ -139,7 +150,7 @@ impl Monitor {
             Kind::States(invariant, predicate, state) => {
                 let first = |node: &Loc| (*node, predicate.number(&invariant.first(*node)));
                 *state = nodes.iter().map(first).collect();
-                test(predicate, state, None)
+                test(predicate, state, undelivered, None)
             }
             Kind::Convergence(convergence) => {
                 convergence.current.clear();
@@ -149,15 +160,24 @@ impl Monitor {
         }
     }
 
-    fn read(&mut self, node: usize, valuation: &Valuation) -> Result<Effect, Refused> {
+    /// Tests a global invariant after a node has changed. `have_changed` says whether the same step
+    /// has changed the undelivered messages.
+    fn read(
+        &mut self,
+        node: usize,
+        valuation: &Valuation,
+        undelivered: &[Addressed],
+        have_changed: bool,
+    ) -> Result<Effect, Refused> {
         let Kind::States(_, predicate, state) = &mut self.automaton else {
             return Ok(Effect::Nothing);
         };
         let number = predicate.number(valuation.of(self.claim));
-        if std::mem::replace(&mut state[node].1, number) == number {
+        let has_new_messages = have_changed && !predicate.undelivered_headers().is_empty();
+        if std::mem::replace(&mut state[node].1, number) == number && !has_new_messages {
             return Ok(Effect::Nothing);
         }
-        test(predicate, state, Some(node))
+        test(predicate, state, undelivered, Some(node))
     }
 
     fn see(&mut self, node: usize, step: usize) -> Result<Effect, Refused> {
@@ -191,9 +211,10 @@ impl Monitor {
 fn test(
     predicate: &mut StatePredicate,
     state: &[(Loc, u32)],
+    undelivered: &[Addressed],
     changed: Option<usize>,
 ) -> Result<Effect, Refused> {
-    match predicate.holds(state, changed) {
+    match predicate.holds(state, undelivered, changed) {
         Some(true) => Ok(Effect::Facts),
         Some(false) => Ok(Effect::Violation),
         None => Err(predicate.obstacle.clone().expect("an unknown truth has a reason")),
@@ -223,6 +244,9 @@ pub(super) struct Monitors {
     declared: usize,
     /// The locations at which messages are outputs.
     external: Vec<Loc>,
+    undelivered: Undelivered,
+    /// Whether the last step has changed the undelivered messages.
+    have_messages_changed: bool,
 }
 
 impl Monitors {
@@ -232,6 +256,7 @@ impl Monitors {
         schema: Messages,
         declared: usize,
         external: Vec<Loc>,
+        first_messages: Vec<(Loc, Message)>,
     ) -> Self {
         let mut classes = Vec::new();
         for (index, monitor) in all.iter_mut().enumerate() {
@@ -240,16 +265,35 @@ impl Monitors {
             }
             classes.extend((0..monitor.observed().len()).map(|class| (index, class)));
         }
-        Self { classes, all, schema, declared, external }
+        let headers = all.iter().filter_map(Monitor::predicate);
+        let headers = headers.flat_map(|it| it.undelivered_headers()).cloned().collect();
+        let undelivered = Undelivered::new(headers, schema.clone(), first_messages);
+        Self { classes, all, schema, declared, external, undelivered, have_messages_changed: false }
     }
 
-    /// The global invariants, with the numbers of their observations.
+    /// The global invariants and the convergences `on all`, with the numbers of their observations.
     pub(super) fn invariants(&self) -> ObservedInvariants {
-        let invariant = |((index, _), number): (&(usize, usize), u32)| {
-            let Kind::States(invariant, ..) = &self.all[*index].automaton else { return None };
-            Some((invariant.clone(), number))
-        };
-        self.classes.iter().zip(self.declared as u32..).filter_map(invariant).collect()
+        let mut invariants = Vec::new();
+        let mut number = self.declared;
+        for monitor in &self.all {
+            invariants.extend(match &monitor.automaton {
+                Kind::States(invariant, ..) => Some((invariant.clone(), number as u32)),
+                Kind::Convergence(convergence) => convergence.judge.numbered_invariant(),
+                Kind::Rules(..) | Kind::Residuals(_) | Kind::Calls(..) => None,
+            });
+            number += monitor.observed().len();
+        }
+        invariants
+    }
+
+    /// Whether some claim reads the undelivered copies of a message.
+    pub(super) fn tracks(&self, msg: &Message) -> bool {
+        self.undelivered.tracks(msg)
+    }
+
+    /// The undelivered messages that some claim reads.
+    pub(super) fn undelivered(&self) -> &[(Loc, Message)] {
+        &self.undelivered.messages
     }
 
     /// Whether there are none.
@@ -343,15 +387,19 @@ impl Monitors {
         for monitor in &mut self.all {
             monitor.follows = !monitor.is_given_up && !monitor.pauses;
         }
-        self.each(|monitor| monitor.begin(nodes))
+        self.undelivered.begin(nodes);
+        let undelivered = addressed(self.undelivered(), &self.schema);
+        self.each(|monitor| monitor.begin(nodes, &undelivered))
     }
 
-    /// Follows the step with a number at a node, and removes the observations from its messages.
+    /// Follows the step with a number, and removes the observations from its messages. `received`
+    /// is the message of the step, if it is [tracked](Self::tracks).
     pub(super) fn see(
         &mut self,
         node: usize,
         loc: Loc,
         step: usize,
+        received: Option<&Message>,
         sends: &mut Vec<Send<Message>>,
     ) -> Effects {
         for Monitor { seen, .. } in &mut self.all {
@@ -371,12 +419,15 @@ impl Monitors {
                 monitor.seen.outputs.push(output(send, &self.schema));
             }
         }
+        self.have_messages_changed = self.undelivered.follow(loc, received, sends);
         self.each(|monitor| monitor.see(node, step))
     }
 
     /// Tests the global invariants after a step or a restart of a node.
     pub(super) fn read(&mut self, node: usize, valuation: &Valuation) -> Effects {
-        self.each(|monitor| monitor.read(node, valuation))
+        let have_changed = std::mem::take(&mut self.have_messages_changed);
+        let undelivered = addressed(self.undelivered(), &self.schema);
+        self.each(|monitor| monitor.read(node, valuation, &undelivered, have_changed))
     }
 
     /// Tests the convergences on the processes that go on, after a number of steps.
@@ -387,7 +438,8 @@ impl Monitors {
     ) {
         for monitor in self.all.iter_mut().filter(|monitor| monitor.follows) {
             let Kind::Convergence(convergence) = &mut monitor.automaton else { continue };
-            monitor.follows = convergence.test(processes.clone(), step).is_ok();
+            let undelivered = &self.undelivered.messages;
+            monitor.follows = convergence.test(processes.clone(), undelivered, step).is_ok();
         }
     }
 

@@ -145,11 +145,13 @@ impl<'a> Runner<'a> {
     /// Takes a transition that is possible.
     pub(super) fn make(&mut self, transition: Transition) -> Result<(), Alarm> {
         let Self { walk, monitors, choices, operations, extractor, spent, locs, .. } = self;
-        let header = header(match transition {
+        let received = match transition {
             Transition::Take(index) | Transition::Duplicate(index) => walk.pending()[index].msg(),
             Transition::Lie(index) => Some(&walk.system().lies().all()[index].0.msg),
             Transition::Lose(_) | Transition::Crash(_) => None,
-        });
+        };
+        let header = header(received);
+        let received = received.filter(|msg| monitors.tracks(msg)).cloned();
         if let Transition::Take(index) = transition {
             let job = &walk.pending()[index];
             spent.requests += u32::from(job.from.is_none());
@@ -165,7 +167,7 @@ impl<'a> Runner<'a> {
         let mut stepped = None;
         let done = walk.make(transition, &mut |node, sends| {
             stepped = Some(node);
-            effects = Some(monitors.see(node, locs[node], choices.len(), sends));
+            effects = Some(monitors.see(node, locs[node], choices.len(), received.as_ref(), sends));
         });
         if let Some((extractor, node)) = extractor.as_mut().zip(stepped) {
             extractor.read(node, walk.process(node).map_or(&[], DifferentialProcess::variables));

@@ -96,7 +96,8 @@ impl<'a> Worker<'a> {
         let schema = task.plain.schema();
         let declared = deployment.analysis.hir.messages.len();
         let external = deployment.config.external().filter(|it| !deployment.liars.contains(it));
-        let monitors = Monitors::new(monitors, schema.clone(), declared, external.collect());
+        let first = deployment.messages(&schema)?;
+        let monitors = Monitors::new(monitors, schema.clone(), declared, external.collect(), first);
         let invariants = monitors.invariants();
         system.prepare(|loc, process| process.observe(&invariants, loc));
         // One run cannot show that no continuation fulfils a property.

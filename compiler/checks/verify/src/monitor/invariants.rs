@@ -1,13 +1,15 @@
 //! The global invariants of a search, as the judge of its states.
 
 use evc_claims::{GlobalInvariant, StatePredicate};
+use evc_interp::{Message, Messages};
 use evc_reference::Claim;
 use evc_runtime::Loc;
-use evc_search::StateJudge;
+use evc_search::{Observation, StateJudge};
 use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 
 use crate::system::process::DifferentialProcess;
+use crate::system::undelivered::addressed;
 
 /// The number that stands for the valuation of a process after an observed fault.
 const UNKNOWN: u32 = u32::MAX;
@@ -27,20 +29,29 @@ pub(crate) struct Invariants {
     pub(crate) all: Vec<MonitoredInvariant>,
     /// The distinct valuations, as the number of the values for each invariant.
     valuations: IndexSet<Vec<u32>, FixedState>,
+    schema: Messages,
+    /// The first invariant that was false in the last illegitimate state.
+    pub(crate) last_violated: Option<Claim>,
 }
 
 impl Invariants {
-    pub(super) fn new(all: Vec<MonitoredInvariant>) -> Self {
-        Self { all, valuations: IndexSet::default() }
+    pub(super) fn new(all: Vec<MonitoredInvariant>, schema: Messages) -> Self {
+        Self { all, valuations: IndexSet::default(), schema, last_violated: None }
     }
 
-    /// The first invariant that is false if the nodes have the valuations with these numbers.
-    pub(crate) fn violated(&mut self, observed: &[(Loc, u32)]) -> Option<Claim> {
+    /// The number of the classes that they observe.
+    pub(super) fn class_count(&self) -> usize {
+        self.all.iter().map(|it| it.invariant.observed.len()).sum()
+    }
+
+    /// The first invariant that is false in a state with that observation.
+    fn violated(&mut self, observation: &Observation<Message>) -> Option<Claim> {
+        let undelivered = addressed(&observation.undelivered, &self.schema);
         let mut open = self.all.iter_mut().enumerate().filter(|(_, it)| !it.is_given_up);
         open.find_map(|(at, MonitoredInvariant { invariant, predicate, .. })| {
             let own = |(loc, number): &(Loc, u32)| (*loc, self.valuations[*number as usize][at]);
-            let state: Vec<_> = observed.iter().map(own).collect();
-            (predicate.holds(&state, None) == Some(false)).then_some(invariant.claim)
+            let state: Vec<_> = observation.nodes.iter().map(own).collect();
+            (predicate.holds(&state, &undelivered, None) == Some(false)).then_some(invariant.claim)
         })
     }
 }
@@ -54,7 +65,12 @@ impl StateJudge<DifferentialProcess> for Invariants {
         Some(self.valuations.insert_full(numbers).0 as u32)
     }
 
-    fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool {
-        observed.iter().any(|(_, number)| *number == UNKNOWN) || self.violated(observed).is_none()
+    fn is_legitimate(&mut self, observation: &Observation<Message>) -> bool {
+        if observation.nodes.iter().any(|(_, number)| *number == UNKNOWN) {
+            return true;
+        }
+        let violated = self.violated(observation);
+        self.last_violated = violated.or(self.last_violated);
+        violated.is_none()
     }
 }

@@ -60,7 +60,10 @@ fn freeze(deployment: &mut Deployment, place: Span, nodes: &BTreeSet<Loc>) {
     };
     let hir = &mut deployment.analysis.hir;
     let definitions = hir.defs.iter_mut().map(|definition| &mut definition.body);
-    let classes = hir.properties.iter_mut().map(|property| &mut property.class);
+    let classes = hir.properties.iter_mut().flat_map(|property| {
+        let further = property.further.iter_mut().map(|binder| &mut binder.class);
+        further.chain([&mut property.class])
+    });
     for expr in definitions.chain(classes) {
         expr.each_mut(&mut restrict);
     }

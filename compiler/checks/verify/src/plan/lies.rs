@@ -39,8 +39,8 @@ pub(super) fn liars<'a>(
     let classes = claims.iter().map(|claim| {
         if is_refinement(&task.reference, *claim) {
             Refinement::observed(&task.reference, *claim).ok()
-        } else if task.reference.is_global_invariant(*claim) {
-            Some(vec![task.global_invariant(*claim).ok()?.observed])
+        } else if task.reference.is_global(*claim) {
+            Some(task.global_invariant(*claim).ok()?.observed)
         } else {
             Some(Automaton::of_violation(&task.reference, *claim).ok()?.observed.to_vec())
         }

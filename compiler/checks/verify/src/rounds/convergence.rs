@@ -2,13 +2,16 @@
 //!
 //! The whole state graph is explored, as for other liveness properties. In each state, the class of
 //! a convergence has the values that it would have at an event at which nothing happens, so the
-//! processes are asked for the observations that they would make there.
+//! processes are asked for the observations that they would make there. A convergence `on all`
+//! reads the valuations of the processes instead, as a global invariant does.
 
-use evc_claims::{Observed, Refused, StatePredicate};
-use evc_interp::Message;
+use evc_claims::{GlobalInvariant, Observed, Refused, StatePredicate};
+use evc_interp::{Message, Messages};
 use evc_reference::{Claim, Reference};
 use evc_runtime::{Loc, Schema, Send, Value};
-use evc_search::{Keeping, LabelId, Limit, LivenessCheck, Monitor, Observer, Progress, StateJudge};
+use evc_search::{
+    Keeping, LabelId, Limit, LivenessCheck, Monitor, Observation, Observer, Progress, StateJudge,
+};
 
 use crate::confirm::counterexample::{Found, Length, Refuted};
 use crate::error::Outcome;
@@ -19,6 +22,8 @@ use crate::scope::supervisor::Meter;
 use crate::system::observations::Observations;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
+use crate::system::undelivered::addressed;
+use crate::system::valuation::ObservedInvariants;
 
 /// The number that stands for the values of a class that faults.
 const UNKNOWN: u32 = u32::MAX;
@@ -30,18 +35,36 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         let reason = "only a breadth-first search checks what holds from some time on";
         return Ok(Searched::refused(&round.claims, &Refused::new(reason)).into());
     }
+    let mut searched = Searched::default();
+    let mut judges = Vec::new();
+    for claim in &round.claims {
+        match States::new(task, &task.reference, *claim)? {
+            Ok(states) => judges.push(states),
+            Err(reason) => searched.claims.push((*claim, Evidence::Unknown(reason))),
+        }
+    }
+    if judges.is_empty() {
+        return Ok(searched.into());
+    }
     let claims = &round.claims;
-    let observed: Vec<_> = claims.iter().map(|claim| class(task, *claim)).collect();
+    let mut observed = Vec::new();
+    for states in &mut judges {
+        states.observed += observed.len();
+        observed.extend_from_slice(&states.classes);
+    }
     let network = match bounds.keeping {
         Keeping::Always => bounds.merged(round.due),
         // A run that could settle only because messages are merged would hide a violation.
         Keeping::Possible => bounds.lossy(),
     };
-    let observable = match task.observe(&observed, network)? {
+    let mut observable = match task.observe(&observed, network)? {
         Ok(observable) => observable,
         Err(_) if claims.len() > 1 => return Ok(Ending::Again(Reason::OneClaimEach)),
         Err(reason) => return Ok(Searched::refused(claims, &reason).into()),
     };
+    let global: ObservedInvariants = judges.iter().filter_map(States::numbered_invariant).collect();
+    observable.system.prepare(|loc, process| process.observe(&global, loc));
+    task.track_undelivered(&mut observable, judges.iter().map(|states| states.claim))?;
     let observations = observable.observations.clone();
     let mut observer = ObservationFilter { observations, rules: Monitor::default() };
     let mut progress = |progress: &Progress| meter.watch(progress);
@@ -49,10 +72,8 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         LivenessCheck::new(&observable.system, &mut observer, &bounds.options(), &mut progress);
     check.runs.set_strong_fairness(|choice| task.is_strongly_fair(choice));
     observable.check()?;
-    let mut searched = Searched::default();
-    for (at, claim) in claims.iter().copied().enumerate() {
-        let mut states = States::new(task, &task.reference, claim)?;
-        states.observed = observable.observations.declared + at;
+    for mut states in judges {
+        let claim = states.claim;
         let is_due = meter.poll().is_continue();
         let violating_run =
             is_due.then(|| check.divergence(&mut states, bounds.keeping, &bounds.stops));
@@ -100,12 +121,6 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     .into())
 }
 
-/// The class of a convergence.
-fn class(task: &Task<'_>, claim: Claim) -> Observed {
-    let Claim::Property(id) = claim else { panic!("a convergence is a property") };
-    Observed::whole(task.reference.hir()[id].class.clone().into())
-}
-
 /// An observer that gives no labels. It removes the observations, and knows the fair actions.
 struct ObservationFilter {
     observations: Observations,
@@ -129,12 +144,14 @@ impl Observer<DifferentialProcess> for ObservationFilter {
 
 /// Judges states by a convergence.
 pub(crate) struct States {
+    claim: Claim,
     pub(crate) predicate: StatePredicate,
-    pub(crate) class: Observed,
-    /// The number of the message that contains a value of its class.
+    pub(crate) classes: Vec<Observed>,
+    /// The nodes and classes of a convergence `on all`.
+    global: Option<GlobalInvariant>,
+    /// The number of the message that contains a value of its first class.
     pub(crate) observed: usize,
-    /// The message of an event at which nothing happens.
-    nothing: Message,
+    schema: Messages,
     /// The locations at which processes run.
     nodes: Vec<Loc>,
     /// Whether a state counts as illegitimate if its values do not decide the claim.
@@ -144,18 +161,40 @@ pub(crate) struct States {
 }
 
 impl States {
-    /// The judge for a program whose first observation is the class of the convergence.
-    pub(crate) fn new(task: &Task<'_>, reference: &Reference, claim: Claim) -> Outcome<Self> {
+    /// The judge for a program whose first observations are the classes of the convergence, or the
+    /// reason why no search can judge it.
+    pub(crate) fn new(
+        task: &Task<'_>,
+        reference: &Reference,
+        claim: Claim,
+    ) -> Outcome<Result<Self, Refused>> {
+        let Claim::Property(id) = claim else { panic!("a convergence is a property") };
+        let global = reference.is_global(claim).then(|| task.global_invariant(claim));
+        let global = match global.transpose() {
+            Ok(global) => global,
+            Err(reason) => return Ok(Err(reason)),
+        };
+        let classes = match &global {
+            Some(global) => global.observed.clone(),
+            None => vec![Observed::whole(task.reference.hir()[id].class.clone().into())],
+        };
         let nodes = evc_deployment::machines(&task.plain, task.deployment.config.internal())?;
-        Ok(Self {
+        Ok(Ok(Self {
+            claim,
             predicate: StatePredicate::new(reference, claim, task.messages()?),
-            class: class(task, claim),
+            classes,
+            global,
             observed: task.deployment.analysis.hir.messages.len(),
-            nothing: task.plain.schema().boot(),
+            schema: task.plain.schema(),
             nodes: nodes.into_iter().filter_map(|(loc, machine)| machine.map(|_| loc)).collect(),
             suspects_undecided: false,
             has_fault: false,
-        })
+        }))
+    }
+
+    /// Returns what the valuations of processes have to keep for a convergence `on all`.
+    pub(crate) fn numbered_invariant(&self) -> Option<(GlobalInvariant, u32)> {
+        Some((self.global.clone()?, self.observed as u32))
     }
 }
 
@@ -164,12 +203,19 @@ impl StateJudge<DifferentialProcess> for States {
         if !self.nodes.contains(&loc) {
             return None;
         }
+        if self.global.is_some() {
+            // A process loses its valuation when it reports a fault of an observed class.
+            self.has_fault |= process.valuation().is_none();
+            let values = process.valuation().map(|valuation| valuation.of(self.claim));
+            return Some(values.map_or(UNKNOWN, |values| self.predicate.number(values)));
+        }
         if process.machine().is_none() {
             // Processes that observe classes are at every node, until they report a fault.
             self.has_fault = true;
             return Some(UNKNOWN);
         }
-        let sends = match process.sends_after(self.nothing.clone()) {
+        // No class observes the boot message, so nothing happens at its event.
+        let sends = match process.sends_after(self.schema.boot()) {
             Ok(sends) => sends,
             Err(fault) => {
                 self.predicate.obstacle = Some(Refused::new(fault));
@@ -180,11 +226,14 @@ impl StateJudge<DifferentialProcess> for States {
         let observed = self.observed as u32;
         let outputs = sends.into_iter().filter(|send| send.msg.index == Some(observed));
         let values: Vec<Value> = outputs.map(|send| send.msg.body).collect();
-        Some(self.predicate.number(&values))
+        Some(self.predicate.number(&[values]))
     }
 
-    fn is_legitimate(&mut self, observed: &[(Loc, u32)]) -> bool {
-        observed.iter().any(|(_, number)| *number == UNKNOWN)
-            || self.predicate.holds(observed, None).unwrap_or(!self.suspects_undecided)
+    fn is_legitimate(&mut self, Observation { nodes, undelivered }: &Observation<Message>) -> bool {
+        if nodes.iter().any(|(_, number)| *number == UNKNOWN) {
+            return true;
+        }
+        let undelivered = addressed(undelivered, &self.schema);
+        self.predicate.holds(nodes, &undelivered, None).unwrap_or(!self.suspects_undecided)
     }
 }

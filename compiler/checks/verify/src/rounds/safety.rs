@@ -232,8 +232,8 @@ impl Safety {
                 monitor.claims[monitor.claim_of_transition(*bad)].claim
             }
             Violation::Due(mark) => monitor.claims[monitor.claim_of_mark(*mark)].claim,
-            Violation::Illegitimate(observed) => {
-                monitor.invariants.violated(observed).expect("an invariant has refused the state")
+            Violation::Illegitimate => {
+                monitor.invariants.last_violated.expect("an invariant has refused the state")
             }
             Violation::Fault(_) => return None,
             other => panic!("a search for claims finds no {other:?}"),

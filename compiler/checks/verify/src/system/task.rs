@@ -369,6 +369,9 @@ impl<'a> Task<'a> {
 
     /// The values that a global invariant reads, or why it cannot be judged.
     pub(crate) fn global_invariant(&self, claim: Claim) -> Result<GlobalInvariant, Refused> {
+        if let Some(obstacle) = self.obstacle_to_undelivered(claim) {
+            return Err(obstacle);
+        }
         let Deployment { config, liars, .. } = &self.deployment;
         GlobalInvariant::new(&self.reference, claim, config.internal(), liars)
     }

@@ -48,7 +48,7 @@ impl Upgrade {
     /// The reason, if a global invariant reads a state of the shadow that can differ from the real
     /// state of a node.
     fn discontinuity(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
-        if !reference.is_global_invariant(claim) {
+        if !reference.is_global(claim) {
             return None;
         }
         let hir = reference.hir();

@@ -8,18 +8,33 @@ use std::sync::Arc;
 
 use evc_claims::GlobalInvariant;
 use evc_interp::Message;
-use evc_reference::Claim;
+use evc_reference::{Claim, NodeValues};
 use evc_runtime::{Effects, Fixed, Loc, Send, Value};
 
-/// Global invariants, each with the number of the message that observes its class.
+/// Global invariants, each with the number of the message that observes its first class. Its other
+/// classes have the following numbers.
 pub(crate) type ObservedInvariants = Vec<(GlobalInvariant, u32)>;
+
+/// Gives the classes of some invariants the numbers from `first` on.
+pub(crate) fn numbered_from<'i>(
+    first: usize,
+    invariants: impl Iterator<Item = &'i GlobalInvariant>,
+) -> ObservedInvariants {
+    let mut next = first;
+    let mut numbered = Vec::new();
+    for invariant in invariants {
+        numbered.push((invariant.clone(), next as u32));
+        next += invariant.observed.len();
+    }
+    numbered
+}
 
 /// The current values at a node, for each global invariant.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Valuation {
     invariants: Fixed<ObservedInvariants>,
     node: Loc,
-    values: Vec<Vec<Value>>,
+    values: Vec<NodeValues>,
 }
 
 impl Valuation {
@@ -30,7 +45,7 @@ impl Valuation {
     }
 
     /// The values that an invariant reads.
-    pub(crate) fn of(&self, claim: Claim) -> &[Value] {
+    pub(crate) fn of(&self, claim: Claim) -> &[Vec<Value>] {
         let index = self.invariants.iter().position(|(invariant, _)| invariant.claim == claim);
         &self.values[index.expect("the process observes the invariant")]
     }
@@ -39,14 +54,17 @@ impl Valuation {
     pub(crate) fn update(self: &mut Arc<Self>, fx: &mut Effects<Message>) {
         let mut sends: Vec<_> = fx.drain().collect();
         for at in 0..self.values.len() {
-            let (invariant, number) = &self.invariants[at];
-            let index = Some(*number);
-            let observed = sends.extract_if(.., |send| send.msg.index == index);
-            let values = invariant.read(self.node, observed.map(|send| send.msg.body).collect());
-            if values != self.values[at] {
-                Arc::make_mut(self).values[at] = values;
-                let msg = Message { index, body: Value::Unit, authentic: false };
-                sends.push(Send { delay_ms: 0, to: self.node, msg });
+            for binder in 0..self.values[at].len() {
+                let (invariant, first_number) = &self.invariants[at];
+                let index = Some(first_number + binder as u32);
+                let observed = sends.extract_if(.., |send| send.msg.index == index);
+                let observed = observed.map(|send| send.msg.body).collect();
+                let values = invariant.read(binder, self.node, observed);
+                if values != self.values[at][binder] {
+                    Arc::make_mut(self).values[at][binder] = values;
+                    let msg = Message { index, body: Value::Unit, authentic: false };
+                    sends.push(Send { delay_ms: 0, to: self.node, msg });
+                }
             }
         }
         sends.into_iter().for_each(|Send { delay_ms, to, msg }| fx.send_after(delay_ms, to, msg));

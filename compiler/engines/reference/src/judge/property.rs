@@ -23,6 +23,12 @@ use crate::past::Here;
 
 mod convergence;
 mod global;
+mod moment;
+mod placed;
+mod timeline;
+
+pub(super) use moment::Moment;
+pub use moment::NodeValues;
 
 /// The intermediate result of a statement.
 struct Tally {
@@ -104,7 +110,8 @@ impl Judge<'_> {
         Ok(match (violation, obstacle) {
             (Some((_, mut violation)), _) if supposed.certain => {
                 // A search judges many excerpts, and shows none of them.
-                if !self.is_excerpt {
+                // The body of a condition is true in a violation, so it has no false part.
+                if !self.is_excerpt && property.is_claim() {
                     self.add_false_part(&mut violation, &property.body, &property.body, assignment);
                 }
                 Verdict::Violated(violation)
@@ -153,7 +160,7 @@ impl Judge<'_> {
         if property.kind == PropertyKind::Convergence {
             return self.last_values(&applied, tally);
         }
-        if property.kind.is_global_invariant() {
+        if property.kind.is_global() {
             return self.moments(&applied, tally);
         }
         let run = self.run;
@@ -166,7 +173,9 @@ impl Judge<'_> {
                 | PropertyKind::Memory => self.pairs(&applied, events, tally),
                 PropertyKind::Convergence
                 | PropertyKind::PairInvariant
-                | PropertyKind::MapInvariant => unreachable!("it is not about events"),
+                | PropertyKind::MapInvariant
+                | PropertyKind::MapConvergence
+                | PropertyKind::Condition => unreachable!("it is not about events"),
             };
             match outcome {
                 Err(Trouble::Spent) => return Err(Trouble::Spent),

@@ -137,7 +137,7 @@ impl Judge<'_> {
         let mut occurring = Occurring::of(self.reference, self.run);
         for property in &self.reference.program.hir.properties {
             let with = property.with.iter().map(|with| &with.class);
-            for class in [&property.class].into_iter().chain(with) {
+            for class in property.classes().chain(with) {
                 if locals(class).is_empty() {
                     self.produced(class, &Env::default(), &mut occurring);
                 }

@@ -7,7 +7,7 @@ use super::dependencies::Dependencies;
 use super::statement::{Statement, after, conjunction};
 use crate::meaning::{Event, Hypothesis, Observation, Value};
 use crate::ty::TyId;
-use crate::{Expr, ExprKind, Hir, LocalId, Property, PropertyKind, PropertyText};
+use crate::{Expr, ExprKind, Hir, LocalId, Property, PropertyKind};
 
 impl Semantics<'_> {
     /// The lemma of a property declaration.
@@ -53,8 +53,9 @@ fn tag(property: &Property) -> &'static str {
 
 /// The expressions of a property.
 pub(super) fn parts(property: &Property) -> Vec<&Expr> {
-    let mut parts = vec![&property.class, &property.body];
-    parts.extend(property.assumptions.iter().chain(&property.nodes));
+    let mut parts: Vec<&Expr> = property.classes().chain([&property.body]).collect();
+    parts.extend(&property.assumptions);
+    parts.extend(property.binders().filter_map(|binder| binder.nodes));
     if let Some(with) = &property.with {
         parts.push(&with.class);
         parts.extend(with.condition.iter().map(|(_, condition)| condition));
@@ -75,7 +76,7 @@ struct Writer<'a> {
 
 impl<'a> Writer<'a> {
     fn new(hir: &'a Hir, property: &'a Property, depends: &'a Dependencies) -> Self {
-        let taken = words(&property.text);
+        let taken = words(property);
         let mut writer = Self { hir, property, depends, taken, named: BTreeMap::new() };
         for id in &property.variables {
             if hir[*id].name.starts_with('_') {
@@ -128,11 +129,14 @@ impl<'a> Writer<'a> {
             ["t1", "t2", "l1", "l2", "v1", "v2"].map(|name| self.fresh(name));
         self.write_variables(statement);
         let mut hypotheses = self.assumed();
-        if property.kind == PropertyKind::Convergence {
+        if property.kind.is_convergence() {
             statement.line(&format!("exists {t1} : Time. forall {t2} : Time."));
             hypotheses.push(format!("{t1} <= {t2}"));
         } else {
             statement.line(&format!("forall {t2} : Time."));
+        }
+        if property.kind.is_on_all() {
+            return self.write_binders(statement, hypotheses, &t2);
         }
         let mut class = self.expr(&property.class);
         if property.nodes.is_some() {
@@ -141,10 +145,7 @@ impl<'a> Writer<'a> {
         let has = |value: &str, loc: &str| format!("{class} has {value} at {loc} and {t2}");
         let ty = self.show(property.first.ty);
         let mut bindings = vec![(property.text.first.as_str(), v1.clone())];
-        if property.kind == PropertyKind::MapInvariant {
-            statement.line(&format!("forall {v1} : {ty}."));
-            hypotheses.push(format!("{v1} maps each location to a value of {class} at {t2}"));
-        } else if property.second.is_some() {
+        if property.second.is_some() {
             statement.line(&format!("forall {l1} {l2} : Loc."));
             statement.line(&format!("forall {v1} {v2} : {ty}."));
             hypotheses.extend([format!("{l1} <> {l2}"), has(&v1, &l1), has(&v2, &l2)]);
@@ -155,6 +156,25 @@ impl<'a> Writer<'a> {
             hypotheses.push(has(&v1, &l1));
         }
         statement.implication(&hypotheses, &bound(&bindings, &property.text.body));
+    }
+
+    /// Writes the rest of a statement whose head has `all`, for the values at a `time`.
+    fn write_binders(&self, statement: &mut Statement, mut hypotheses: Vec<String>, time: &str) {
+        let mut bindings = Vec::new();
+        for (binder, number) in self.property.binders().zip(1..) {
+            let value = self.fresh(&format!("v{number}"));
+            statement.line(&format!("forall {value} : {}.", self.show(binder.pattern.ty)));
+            let mut class = self.expr(binder.class);
+            if binder.nodes.is_some() {
+                class = format!("({class} @ {})", binder.nodes_text);
+            }
+            hypotheses.push(match binder.undelivered {
+                Some(_) => format!("{value} has the undelivered messages of {class} at {time}"),
+                None => format!("{value} maps each location to a value of {class} at {time}"),
+            });
+            bindings.push((binder.pattern_text, value));
+        }
+        statement.implication(&hypotheses, &bound(&bindings, &self.property.text.body));
     }
 
     /// The first hypotheses.
@@ -314,7 +334,8 @@ fn bound(bindings: &[(&str, String)], body: &str) -> String {
 }
 
 /// All names in the texts of a property.
-fn words(text: &PropertyText) -> BTreeSet<String> {
+fn words(property: &Property) -> BTreeSet<String> {
+    let text = &property.text;
     let parts = [
         &text.first,
         &text.second,
@@ -327,6 +348,8 @@ fn words(text: &PropertyText) -> BTreeSet<String> {
         &text.body,
     ];
     let is_part = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '\'' | '-');
-    let words = parts.iter().flat_map(|part| part.split(move |c| !is_part(c)));
+    let further = property.further.iter().map(|binder| &binder.text);
+    let further = further.flat_map(|text| [&text.pattern, &text.class, &text.nodes]);
+    let words = parts.into_iter().chain(further).flat_map(|part| part.split(move |c| !is_part(c)));
     words.filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }

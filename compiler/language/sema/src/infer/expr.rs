@@ -356,6 +356,9 @@ impl Infer {
         if self.is_unknown_operator(name) {
             return problems::unknown_operator(span, name);
         }
+        if self.message_of_undelivered(span, name).is_some() {
+            return problems::undelivered_outside_head(span, name);
+        }
         if let Some(id) = self.unit.message(name) {
             return problems::message_as_value(span, &self.hir[id]);
         }

@@ -13,8 +13,9 @@ use evc_syntax::ast::{self, PropertyKind};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::Infer;
+use super::binder::Source;
+use crate::hir::{Binder, Guarantee, LocalId, StateKind, With};
 use crate::hir::{Expr, ExprKind, ParamId, Pat, PatKind, Property, PropertyText};
-use crate::hir::{Guarantee, LocalId, StateKind, With};
 use crate::names::Entry;
 use crate::past::{self, PresentKind};
 use crate::problems;
@@ -43,21 +44,34 @@ impl Infer {
         if let Some(first) = self.properties.names.insert(name.text.clone(), name.span) {
             self.report(problems::property_twice(name.span, &name.text, first));
         }
+        // The nodes and classes of all binders are outside the scope of their patterns.
         let nodes = property.nodes.as_ref().map(|nodes| self.nodes(nodes));
+        let further: Vec<Source> = property.further.iter().map(|it| self.source(it)).collect();
         let mark = self.scope.mark();
-        let (class, variables) = self.observed(property);
+        // In any other head, `m'undelivered` gets the error that it gets in an expression.
+        let undelivered = if property.kind.is_on_all() && property.args.is_empty() {
+            self.undelivered(&property.class, property.nodes.as_ref())
+        } else {
+            None
+        };
+        let (class, variables) = match &undelivered {
+            Some((_, base)) => (base.clone(), Vec::new()),
+            None => self.observed(property),
+        };
+        let undelivered = undelivered.map(|(message, _)| message);
         let value = self.observed_type(&class, &property.class.text);
         let with = property.with.as_ref();
         let with = with.map(|with| self.with(with, value, property.class.span));
-        let is_map = property.kind == PropertyKind::MapInvariant;
-        let tabulated = is_map.then(|| self.tabulation(property.class.span, value));
-        let (tabulation, map) = tabulated.unzip();
-        let because = match map {
-            Some(_) => "`all` stands for a map from the nodes to the values of this class",
-            None => "the class has values of this type",
+        let has_map = property.kind.is_on_all() && undelivered.is_none();
+        let tabulation = has_map.then(|| self.tabulation(property.class.span, value).0);
+        let because = Some((property.class.span, "the class has values of this type".into()));
+        let first = if property.kind.is_on_all() {
+            self.pattern_after_all(&property.first, &property.class, value, undelivered.is_some())
+        } else {
+            self.pat(&property.first, value, &because)
         };
-        let because = Some((property.class.span, because.into()));
-        let first = self.pat(&property.first, map.unwrap_or(value), &because);
+        let further = property.further.iter().zip(further);
+        let further: Vec<Binder> = further.map(|(it, source)| self.binder(it, source)).collect();
         let second = property.second.as_ref().map(|pat| self.pat(pat, value, &because));
         if property.kind == PropertyKind::Memory {
             self.bind_input(with.as_ref());
@@ -68,9 +82,16 @@ impl Infer {
         if property.kind == PropertyKind::Convergence && self.is_sound() {
             self.refuse_passing(&class, &property.class);
         }
-        if property.kind.is_global_invariant() && self.is_sound() {
-            self.require_current(&class, &property.class);
+        if property.kind.is_global() && undelivered.is_none() && self.is_sound() {
+            self.require_current(&class, &property.class, property.kind);
         }
+        for (binder, written) in further.iter().zip(&property.further) {
+            if binder.undelivered.is_none() && self.is_sound() {
+                self.require_current(&binder.class, &written.class, property.kind);
+            }
+        }
+        // A condition only describes states, so no hypothesis restricts it.
+        let is_claim = property.kind != PropertyKind::Condition;
         let defined = unfolded(&self.hir, &class).map(|defined| &defined.kind);
         let is_state = matches!(defined, Some(ExprKind::State(StateKind::State, ..)));
         let property = Property {
@@ -83,10 +104,12 @@ impl Infer {
             second,
             nodes,
             tabulation,
+            undelivered,
+            further,
             with,
             body,
-            assumptions: self.properties.assumptions.clone(),
-            single_valued: self.class_parameters(),
+            assumptions: if is_claim { self.properties.assumptions.clone() } else { Vec::new() },
+            single_valued: if is_claim { self.class_parameters() } else { Vec::new() },
             text: self.property_text(property),
             include: self.unit.include,
             doc: item.doc.clone(),
@@ -161,7 +184,7 @@ impl Infer {
     }
 
     /// The type of the values of an observed class.
-    fn observed_type(&mut self, class: &Expr, name: &str) -> TyId {
+    pub(super) fn observed_type(&mut self, class: &Expr, name: &str) -> TyId {
         let element = self.fresh();
         let wanted = self.hir.types.con(Con::Class, vec![element]);
         if !matches!(class.kind, ExprKind::Error) && self.hir.types.unify(wanted, class.ty).is_err()
@@ -184,7 +207,7 @@ impl Infer {
 
     /// Refuses the class of a global invariant, unless it is a `Memory`, or its values at the last
     /// event of a node are those of the node's current state.
-    fn require_current(&mut self, class: &Expr, name: &ast::Name) {
+    fn require_current(&mut self, class: &Expr, name: &ast::Name, kind: PropertyKind) {
         if self.hir.state_of_memory(class).is_some() {
             return;
         }
@@ -195,7 +218,11 @@ impl Infer {
                 self.report(problems::lags_behind(name.span, &name.text, part));
             }
             Some(part) => {
-                let form = "an invariant about several nodes";
+                let form = match kind {
+                    PropertyKind::Condition => "a condition",
+                    PropertyKind::MapConvergence => "a convergence",
+                    _ => "an invariant about several nodes",
+                };
                 self.report(problems::has_no_last_value(name.span, &name.text, form, part));
             }
             None => {}
@@ -203,7 +230,7 @@ impl Infer {
     }
 
     /// The nodes after `@`.
-    fn nodes(&mut self, nodes: &ast::Expr) -> Expr {
+    pub(super) fn nodes(&mut self, nodes: &ast::Expr) -> Expr {
         let loc = self.atom(Con::Loc);
         let bag = self.hir.types.con(Con::Bag, [loc]);
         self.check(nodes, bag, &Some((nodes.span, "`@` takes a bag of locations".into())))
@@ -211,7 +238,7 @@ impl Infer {
 
     /// `\value. \nodes. {node -> value node | node in nodes}` for values of a type, and the type of
     /// that map.
-    fn tabulation(&mut self, span: Span, value: TyId) -> (Expr, TyId) {
+    pub(super) fn tabulation(&mut self, span: Span, value: TyId) -> (Expr, TyId) {
         let name = |text: &str| ast::Name { text: text.into(), span };
         let used = |text| ast::Expr { kind: ast::ExprKind::Name(name(text)), span };
         let bound = |text| ast::Pattern { kind: ast::PatternKind::Var(name(text)), span };

@@ -2,6 +2,7 @@
 
 use evc_base::{Diagnostic, Span, codes};
 
+use crate::hir::{Direction, Message};
 use crate::past::{Present, PresentKind};
 
 /// Two properties with one name.
@@ -82,4 +83,33 @@ pub fn no_named_proposition(span: Span, name: &str, found: &str, is_bool: bool) 
         } else {
             format!("define it as a statement, as in `let {name} : Prop = forall …`")
         })
+}
+
+/// `m'undelivered` for a message that nodes do not send to nodes.
+pub fn undelivered_is_not_internal(span: Span, message: &Message) -> Diagnostic {
+    let name = &message.name;
+    let (kind, fix) = match message.direction {
+        Direction::Output => ("an output", "state the claim about its events, with `observes`"),
+        Direction::Action => ("an action", "state the claim about the state that enables it"),
+        _ => ("an input", "count in a state what has arrived, or declare the message `internal`"),
+    };
+    Diagnostic::error(codes::NOT_A_STATE, span, format!("`{name}` is never undelivered"))
+        .label(message.span, format!("this is {kind}"))
+        .expected("an `internal` message", kind)
+        .help(format!("`'undelivered` is for messages between nodes: {fix}"))
+}
+
+/// `m'undelivered @ nodes`.
+pub fn undelivered_at_nodes(span: Span, name: &str) -> Diagnostic {
+    Diagnostic::error(codes::NOT_A_STATE, span, format!("`{name}` takes no `@`"))
+        .help("select the receivers in the body, as in `forall (to, body) in w : to = leader => …`")
+}
+
+/// `m'undelivered` anywhere but in a head with `all`.
+pub fn undelivered_outside_head(span: Span, name: &str) -> Diagnostic {
+    Diagnostic::error(codes::NOT_A_STATE, span, format!("`{name}` is not a class"))
+        .here("no node knows these messages")
+        .help(format!(
+            "bind it in the head of an invariant, a convergence or a condition: `on all w in {name}`"
+        ))
 }

@@ -91,9 +91,9 @@ impl Mentions {
     fn property(&mut self, hir: &Hir, property: &Property) {
         let with = property.with.iter();
         let conditions = with.clone().filter_map(|with| with.condition.as_ref());
-        let parts = [&property.class, &property.body].into_iter().chain(&property.assumptions);
+        let parts = property.classes().chain([&property.body]).chain(&property.assumptions);
         parts
-            .chain(&property.nodes)
+            .chain(property.binders().filter_map(|binder| binder.nodes))
             .chain(with.map(|with| &with.class))
             .chain(conditions.map(|(_, condition)| condition))
             .for_each(|part| self.expr(hir, part, None));

@@ -66,7 +66,8 @@ fn internal_never_received(hir: &Hir, message: &Message) -> Diagnostic {
 fn observed(hir: &Hir) -> BTreeSet<MessageId> {
     let properties = hir.properties.iter().flat_map(|property| {
         let with = property.with.iter().map(|with| &with.class);
-        [&property.class, &property.body].into_iter().chain(with)
+        let classes = property.state_binders().map(|binder| binder.class);
+        classes.chain([&property.body]).chain(with)
     });
     let steps = hir.refinements.iter().flat_map(|refinement| &refinement.steps);
     let mut traffic = Traffic::default();

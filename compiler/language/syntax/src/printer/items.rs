@@ -344,15 +344,16 @@ impl Printer {
             PropertyKind::Invariant
             | PropertyKind::PairInvariant
             | PropertyKind::MapInvariant
+            | PropertyKind::MapConvergence
+            | PropertyKind::Condition
             | PropertyKind::Consistency
             | PropertyKind::Convergence => "and",
         };
         let mut head = vec![Doc::Fill, token("on"), Doc::Space];
-        match p.kind {
-            PropertyKind::MapInvariant => {
-                head.extend([token("all"), Doc::Space, self.argument(&p.first)]);
-            }
-            _ => head.push(self.pattern(&p.first, Tightness::Whole)),
+        if p.kind.is_on_all() {
+            head.extend([token("all"), Doc::Space, self.argument(&p.first)]);
+        } else {
+            head.push(self.pattern(&p.first, Tightness::Whole));
         }
         if let Some(second) = &p.second {
             head.extend([Doc::Fill, token(between), Doc::Space]);
@@ -364,6 +365,14 @@ impl Printer {
         }
         if let Some(nodes) = &p.nodes {
             head.extend([Doc::Space, token("@"), Doc::Space, self.atom(nodes)]);
+        }
+        for binder in &p.further {
+            head.extend([Doc::Fill, token("and"), Doc::Space, token("all"), Doc::Space]);
+            head.push(self.argument(&binder.pattern));
+            head.extend([Doc::Space, token("in"), Doc::Space, name(&binder.class)]);
+            if let Some(nodes) = &binder.nodes {
+                head.extend([Doc::Space, token("@"), Doc::Space, self.atom(nodes)]);
+            }
         }
         // Operators that a condition or body declares are local to it, so no scope is needed.
         if let Some(with) = &p.with {

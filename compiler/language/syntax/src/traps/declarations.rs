@@ -124,22 +124,27 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
                 "write `invariant name on x in Class == condition ;;`",
             )
         }
-        (Token::Invariant, Some(Token::And | Token::Comma)) if ends_class_of_property(allowed) => {
-            Trap::new(
-                "an invariant is about the values of one class",
-                "compose both states, `class Both = (\\slf. \\x. \\y. {(x, y)}) o \
-                 (X'state, Y'state) ;;`, and write `on (x, _) and (_, y) in Both @ nodes`",
-            )
-        }
-        (Token::Convergence | Token::Ordering | Token::Consistency, Some(Token::At))
+        (Token::Invariant | Token::Convergence | Token::ConditionProperty, Some(Token::Comma))
             if ends_class_of_property(allowed) =>
         {
             Trap::new(
-                "only an invariant about several nodes takes `@`",
+                "`and` joins the classes of a property",
+                "write `on all x in X'state and all y in Y'state`",
+            )
+        }
+        (Token::Ordering | Token::Consistency, Some(Token::At))
+            if ends_class_of_property(allowed) =>
+        {
+            Trap::new(
+                "only a property about several nodes takes `@`",
                 "define a class at these nodes, `class Held = X'state @ nodes ;;`, and write \
                  `in Held`",
             )
         }
+        (Token::Condition, Some(Token::Condition)) if scene.before.is_empty() => Trap::new(
+            "a condition has a name, and is about the states of all nodes",
+            "write `condition name on all m in X'state == … ;;`",
+        ),
         (Token::Main, Some(Token::Equal)) if scene.before.len() == 1 => {
             Trap::new("`main` is written without `=`", "remove `=`")
         }

@@ -67,7 +67,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
                 Some(Goal::BadTransition(*bad))
             }
             Violation::Fault(_) if has_symmetry => Some(Goal::Fault),
-            Violation::Illegitimate(_) if has_symmetry => Some(Goal::Illegitimate),
+            Violation::Illegitimate if has_symmetry => Some(Goal::Illegitimate),
             _ => None,
         }
     }

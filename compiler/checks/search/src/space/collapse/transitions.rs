@@ -354,6 +354,7 @@ impl CollapsedStates {
         }
         let facts = effect.facts.iter().copied().map(Addition::fact);
         additions.extend(facts.map(|learned| (self.environment(), learned)));
+        additions.extend(effect.traffic.iter().map(|change| (self.environment(), *change)));
         additions.extend(tick.map(|tick| (self.environment(), Addition::tick(tick))));
         let labels = self.labels.len() as u32;
         self.labels.extend_from_slice(&effect.labels);

@@ -36,7 +36,7 @@ impl<P: Process> TransitionCache<'_, P> {
         let before = NodeState::of(component).process();
         let step = self.step_outcome(before, MessageId::boot(node), observer);
         let Outcome { process, effect } = self.outcome(step.expect("a node that boots listens"));
-        let Effect { flights, facts, labels, fault } = &**effect;
+        let Effect { flights, facts, labels, fault, .. } = &**effect;
         let is_silent = flights.is_empty() && facts.is_empty() && labels.is_empty();
         // A crash could follow the boot without any message, and must then find the same process.
         let may_crash = self.system.network.crash > 0 && self.may_crash(node);

@@ -84,7 +84,7 @@ pub(super) fn expressions(reference: &Reference, claim: Claim) -> Vec<&Expr> {
     match claim {
         Claim::Property(id) => {
             let property = &hir[id];
-            let parts = [&property.class, &property.body].into_iter();
+            let parts = property.classes().chain([&property.body]);
             parts.chain(with(property)).chain(&property.assumptions).collect()
         }
         Claim::Refinement(at) => {

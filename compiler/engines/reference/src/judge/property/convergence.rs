@@ -4,28 +4,25 @@
 //! class would have if each location had one more event, which the class does not observe.
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Expr, LocalId, Property};
+use evc_hir::{Expr, LocalId};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Value};
 
 use super::{Applied, Tally};
-use crate::boundary::enter;
 use crate::judge::false_part::Assignment;
-use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, Verdict, Violation};
-use crate::judge::{WORK_MAX, WORK_OF_CLASS};
+use crate::judge::{Decided, Judge, Trouble, Violation, WORK_OF_CLASS};
 use crate::meaning::{Bag, Env, Meaning, Part};
 use crate::past::{Here, Past};
-use crate::run::Run;
-use crate::{Reference, stack};
+use crate::stack;
 
 /// The values of a class at a location.
 type Standing = (Loc, Bag);
 
-impl Judge<'_> {
+impl<'a> Judge<'a> {
     /// `P` for the last values at each location, or `R` for those at each two locations.
     pub(super) fn last_values(&mut self, applied: &Applied, tally: &mut Tally) -> Decided<()> {
-        let states = match self.states.clone() {
-            Some(states) => states,
+        let states = match &self.states {
+            Some(moment) => moment.values_of_only_class(),
             None => self.at_the_end(&applied.class)?,
         };
         for (at, first) in &states {
@@ -81,10 +78,17 @@ impl Judge<'_> {
 
     /// The values of a class after the last event, at each location with a process.
     fn at_the_end(&mut self, class: &Part) -> Decided<Vec<Standing>> {
+        let running = self.running_at_the_end()?.into_iter();
+        running.map(|(loc, received)| Ok((loc, self.after(class, loc, received)?))).collect()
+    }
+
+    /// Returns the locations at which a process runs after the last event, each with the messages
+    /// that it has received. Fails if the run has to go on.
+    pub(super) fn running_at_the_end(&self) -> Decided<Vec<(Loc, &'a [Msg])>> {
         if self.run.pending() > 0 {
             return Err(Trouble::Unfinished(self.run.pending()));
         }
-        let mut states = Vec::new();
+        let mut running = Vec::new();
         for (loc, received) in self.run.at_the_end() {
             if Past::new(loc).install(self.reference)? {
                 continue;
@@ -92,9 +96,9 @@ impl Judge<'_> {
             if !self.run.is_ended() && self.goes_on(loc, received)? {
                 return Err(Trouble::Unfinished(0));
             }
-            states.push((loc, self.after(class, loc, received)?));
+            running.push((loc, received));
         }
-        Ok(states)
+        Ok(running)
     }
 
     /// Whether a process offers a fair action after these messages, so that the run cannot end.
@@ -159,40 +163,5 @@ pub(super) fn element(judge: &Judge<'_>, class: &Expr) -> TyId {
     match judge.reference.program.hir.types.view(class.ty) {
         View::Con(Con::Class, [element]) => *element,
         _ => class.ty,
-    }
-}
-
-impl Reference {
-    /// Checks a convergence or a global invariant for the values that its class has at some nodes,
-    /// as if they stayed so for ever. Quantifiers over infinite types try the values that occur in
-    /// `states` or in `messages`.
-    ///
-    /// Must run inside [`Reference::at_ease`].
-    ///
-    /// # Panics
-    /// If the claim is of another kind.
-    pub fn judge_states(
-        &self,
-        claim: Claim,
-        states: &[(Loc, Vec<Value>)],
-        messages: &[Msg],
-    ) -> Verdict {
-        let is_about_states = self.is_convergence(claim) || self.is_global_invariant(claim);
-        assert!(is_about_states, "other claims are about events");
-        let Claim::Property(id) = claim else { unreachable!("it is a property") };
-        let property: &Property = &self.program.hir[id];
-        stack::allow(WORK_MAX);
-        let run = Run::excerpt(states.iter().map(|(loc, _)| (*loc, None)), messages);
-        let mut judge = Judge::new(self, &run);
-        let ty = element(&judge, &property.class);
-        let mut entered: Vec<Standing> = Vec::new();
-        for (loc, values) in states {
-            let bag: Option<Vec<_>> = values.iter().map(|value| enter(self, value, ty)).collect();
-            let Some(bag) = bag else { return Verdict::NotEvaluated(Obstacle::Unknown) };
-            entered.push((*loc, bag.into()));
-        }
-        judge.states = Some(entered);
-        judge.is_excerpt = true;
-        judge.claim(claim)
     }
 }

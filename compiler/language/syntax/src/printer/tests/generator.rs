@@ -338,7 +338,9 @@ impl<'c> Generator<'c> {
     }
 
     fn property(&mut self) -> Property {
-        let kind = match self.pick(8) {
+        let kind = match self.pick(10) {
+            8 => PropertyKind::MapConvergence,
+            9 => PropertyKind::Condition,
             0 => PropertyKind::Invariant,
             5 => PropertyKind::PairInvariant,
             6 => PropertyKind::MapInvariant,
@@ -365,19 +367,29 @@ impl<'c> Generator<'c> {
             _ => None,
         };
         let has_second = match kind {
-            PropertyKind::Invariant | PropertyKind::MapInvariant => false,
+            PropertyKind::Invariant => false,
+            _ if kind.is_on_all() => false,
             PropertyKind::Convergence => self.maybe(),
             _ => true,
         };
         let second = has_second.then(|| self.pattern(2, false));
+        let binder = |g: &mut Self| Binder {
+            pattern: g.pattern(2, false),
+            class: g.new_name(),
+            nodes: g.maybe().then(|| g.expr(2)),
+        };
+        let further = if kind.is_on_all() { self.some(0, binder) } else { Vec::new() };
+        let has_args =
+            !kind.is_on_all() || kind == PropertyKind::MapInvariant && further.is_empty();
         Property {
             kind,
             name: self.new_name(),
             first: self.pattern(2, false),
             second,
             class: self.new_name(),
-            args: self.some(0, |g| g.pattern(1, false)),
-            nodes: (kind.is_global_invariant() && self.maybe()).then(|| self.expr(2)),
+            args: if has_args { self.some(0, |g| g.pattern(1, false)) } else { Vec::new() },
+            further,
+            nodes: (kind.is_global() && self.maybe()).then(|| self.expr(2)),
             with,
             body: self.expr(4),
         }

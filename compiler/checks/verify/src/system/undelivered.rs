@@ -1,0 +1,70 @@
+//! Lets a search track the undelivered messages that some claims read.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use evc_claims::Refused;
+use evc_interp::{Message, Messages};
+use evc_reference::{Addressed, Claim};
+use evc_runtime::{Header, Loc, Schema};
+use evc_search::Tracking;
+
+use crate::error::Outcome;
+use crate::system::task::{Observable, Task};
+
+impl Task<'_> {
+    /// Whether the head of a claim has `m'undelivered`.
+    pub(crate) fn reads_undelivered(&self, claim: Claim) -> bool {
+        !self.reference.undelivered_headers(claim).is_empty()
+    }
+
+    /// Says why no search knows the undelivered messages that a claim reads, if none does.
+    pub(crate) fn obstacle_to_undelivered(&self, claim: Claim) -> Option<Refused> {
+        let headers = self.reference.undelivered_headers(claim);
+        if !headers.is_empty() && self.upgrade.is_some() {
+            let reason = "the two versions of an upgrade may have different messages, so evc \
+                          does not count the undelivered ones";
+            return Some(Refused::new(reason));
+        }
+        let restricted = self.deployment.only().expect("the task has evaluated these conditions");
+        let (header, _) = restricted.iter().find(|(header, _)| headers.contains(header))?;
+        Some(Refused::new(format!(
+            "`[verify.only]` keeps nodes from sending some messages `{header}`, which would count as \
+             undelivered: limit the search with a `bound` instead"
+        )))
+    }
+
+    /// Lets the states of a system know the undelivered messages that some claims read.
+    pub(crate) fn track_undelivered(
+        &self,
+        observable: &mut Observable,
+        claims: impl Iterator<Item = Claim>,
+    ) -> Outcome {
+        let headers: BTreeSet<Header> =
+            claims.flat_map(|claim| self.reference.undelivered_headers(claim)).collect();
+        if headers.is_empty() {
+            return Ok(());
+        }
+        let schema = observable.observations.schema.clone();
+        let first = self.deployment.messages(&schema)?;
+        let form = move |msg: &Message| {
+            let is_tracked = headers.contains(schema.header(msg));
+            is_tracked.then(|| Message { authentic: false, ..msg.clone() })
+        };
+        let tracking = Tracking { form: Arc::new(form), first };
+        observable.system = observable.system.clone().with_tracking(tracking);
+        Ok(())
+    }
+}
+
+/// Returns some undelivered messages as the definition of the language represents them, sorted.
+pub(crate) fn addressed(undelivered: &[(Loc, Message)], schema: &Messages) -> Vec<Addressed> {
+    let addressed = |(to, msg): &(Loc, Message)| Addressed {
+        to: *to,
+        header: schema.header(msg).clone(),
+        body: schema.body(msg),
+    };
+    let mut all: Vec<Addressed> = undelivered.iter().map(addressed).collect();
+    all.sort();
+    all
+}

@@ -1,0 +1,98 @@
+//! Judges a claim about states in one moment of a system, of which a search knows nothing else.
+
+use evc_runtime::value::Msg;
+use evc_runtime::{Loc, Value};
+
+use super::convergence::element;
+use crate::boundary::enter;
+use crate::judge::{Claim, Judge, Obstacle, Verdict, WORK_MAX};
+use crate::meaning::Bag;
+use crate::run::Run;
+use crate::traffic::Addressed;
+use crate::{Reference, stack};
+
+/// The values at one node, for each binder of a claim that is about states. A binder that is about
+/// other nodes has none.
+pub type NodeValues = Vec<Vec<Value>>;
+
+/// The values that a claim reads in one moment.
+#[derive(Clone)]
+pub(in crate::judge) struct Moment {
+    /// The nodes, each with its values for each binder that is about states.
+    pub(super) nodes: Vec<(Loc, Vec<Bag>)>,
+    pub(super) undelivered: Vec<Addressed>,
+}
+
+impl Moment {
+    /// Returns the values at each node, for a claim that has one class.
+    pub(super) fn values_of_only_class(&self) -> Vec<(Loc, Bag)> {
+        let values = |(node, bags): &(Loc, Vec<Bag>)| match &bags[..] {
+            [bag] => (*node, bag.clone()),
+            _ => panic!("the claim has one class"),
+        };
+        self.nodes.iter().map(values).collect()
+    }
+}
+
+impl Reference {
+    /// Checks a convergence or a global invariant for the values that its class has at some nodes,
+    /// as if they stayed so for ever. Quantifiers over infinite types try the values that occur in
+    /// `states` or in `messages`.
+    ///
+    /// Must run inside [`Reference::at_ease`].
+    ///
+    /// # Panics
+    /// If the claim is of another kind, or its head has several binders or undelivered messages.
+    pub fn judge_states(
+        &self,
+        claim: Claim,
+        states: &[(Loc, Vec<Value>)],
+        messages: &[Msg],
+    ) -> Verdict {
+        let nodes = states.iter().map(|(node, values)| (*node, vec![values.clone()]));
+        self.judge_moment(claim, &nodes.collect::<Vec<_>>(), &[], messages)
+    }
+
+    /// Like [`Self::judge_states`], for a head with any binders. `undelivered` has at least the
+    /// messages that the head names, sorted.
+    ///
+    /// # Panics
+    /// If the claim is about events, or a node lacks the values of a binder.
+    pub fn judge_moment(
+        &self,
+        claim: Claim,
+        nodes: &[(Loc, NodeValues)],
+        undelivered: &[Addressed],
+        messages: &[Msg],
+    ) -> Verdict {
+        let is_about_states = self.is_convergence(claim) || self.is_global_invariant(claim);
+        assert!(is_about_states, "other claims are about events");
+        let Claim::Property(id) = claim else { unreachable!("it is a property") };
+        let property = &self.program.hir[id];
+        stack::allow(WORK_MAX);
+        let as_message = |Addressed { header, body, .. }: &Addressed| Msg {
+            header: header.clone(),
+            body: body.clone(),
+            authentic: false,
+        };
+        let occurring: Vec<Msg> =
+            messages.iter().cloned().chain(undelivered.iter().map(as_message)).collect();
+        let run = Run::excerpt(nodes.iter().map(|(node, _)| (*node, None)), &occurring);
+        let mut judge = Judge::new(self, &run);
+        let types: Vec<_> = property.state_binders().map(|it| element(&judge, it.class)).collect();
+        let mut moment = Moment { nodes: Vec::new(), undelivered: undelivered.to_vec() };
+        for (node, values) in nodes {
+            assert_eq!(values.len(), types.len(), "a node has values for each binder");
+            let bag = |(values, ty): (&Vec<Value>, &_)| -> Option<Bag> {
+                values.iter().map(|value| enter(self, value, *ty)).collect()
+            };
+            let Some(bags) = values.iter().zip(&types).map(bag).collect() else {
+                return Verdict::NotEvaluated(Obstacle::Unknown);
+            };
+            moment.nodes.push((*node, bags));
+        }
+        judge.states = Some(moment);
+        judge.is_excerpt = true;
+        judge.claim(claim)
+    }
+}

@@ -1,0 +1,186 @@
+//! Finds the nodes that the binders of a global property are about, and their first values.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_base::Span;
+use evc_hir::{BinderRef, Property};
+use evc_runtime::{Loc, Value};
+
+use super::convergence::element;
+use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, WORK_MAX};
+use crate::meaning::{Bag, Env, Part};
+use crate::past::{Here, Past};
+use crate::placement::{ForeignStates, Placement, Presence};
+use crate::run::Run;
+use crate::{Reference, stack};
+
+/// The nodes of a binder, each with the placement of its class.
+type Nodes = BTreeMap<Loc, Placement>;
+
+/// A binder that is about states, with its class and its nodes.
+pub(super) struct Placed<'p> {
+    pub(super) binder: BinderRef<'p>,
+    pub(super) class: Part,
+    pub(super) nodes: Nodes,
+}
+
+impl Judge<'_> {
+    /// Places each binder of a property that is about states. `env` has the arguments of its class.
+    pub(super) fn place_binders<'p>(
+        &mut self,
+        property: &'p Property,
+        env: &Env,
+    ) -> Decided<Vec<Placed<'p>>> {
+        let mut placed = Vec::new();
+        for binder in property.state_binders() {
+            let class = self.class(binder.class, env)?;
+            placed.push(Placed { binder, nodes: self.nodes_of(binder, &class)?, class });
+        }
+        Ok(placed)
+    }
+
+    /// The values of a class while each of its states is `i loc`.
+    pub(super) fn first_values(&self, class: &Part, node: Loc) -> Decided<Bag> {
+        let past = &mut Past::new(node);
+        let order = past.order();
+        Ok(Here { reference: self.reference, past }.class(class, &order, 0)?)
+    }
+
+    /// The nodes of a binder: the honest ones after its `@`, or else all that have its class.
+    fn nodes_of(&self, binder: BinderRef<'_>, class: &Part) -> Decided<Nodes> {
+        let name = self.reference.spelled(binder.class_text, binder.class);
+        let mut placement = self.reference.placement(class, self.run.nodes())?;
+        placement.retain(|_, placed| placed.presence != Presence::Absent);
+        let nodes: BTreeSet<Loc> = match binder.nodes {
+            Some(listed) => {
+                let bag = self.reference.eval(listed, &Env::default())?;
+                let bag = bag.as_bag().expect("`@` takes a bag");
+                let listed = bag.iter().map(|node| node.as_loc().expect("`@` takes locations"));
+                listed.filter(|node| !self.run.is_liar(*node)).collect()
+            }
+            None if placement.is_empty() => {
+                return Err(Trouble::Unplaced(format!("no honest node runs `{name}`")));
+            }
+            None => placement.keys().copied().collect(),
+        };
+        for node in &nodes {
+            return Err(Trouble::Unplaced(match placement.get(node).map(|it| it.presence) {
+                Some(Presence::Present) => continue,
+                Some(Presence::Absent) | None => format!(
+                    "`{node}` does not run `{name}`: leave it out after `@`, or state the claim \
+                     about the messages that it receives"
+                ),
+                Some(Presence::External) => format!(
+                    "`{name}` records outputs, and their clients have no state: state the claim \
+                     about events, with `observes`"
+                ),
+                Some(Presence::Doubtful) => format!(
+                    "evc cannot tell whether `{node}` runs `{name}` with these arguments: name \
+                     each function or class among them, and use these names in `main`, too"
+                ),
+                Some(Presence::Transient) => format!(
+                    "`{node}` does not run `{name}` from its first event to its last: keep the \
+                     value outside `>>=`, `until`, `Once` and `Local`, or state the claim about events"
+                ),
+            }));
+        }
+        placement.retain(|node, _| nodes.contains(node));
+        Ok(placement)
+    }
+}
+
+impl Reference {
+    /// The nodes of a global invariant, each with the values that its class has before any event.
+    /// `nodes` are the honest nodes of the system. Must run inside [`Reference::at_ease`].
+    ///
+    /// # Errors
+    /// If these values cannot be computed.
+    ///
+    /// # Panics
+    /// If the claim is no global invariant about one class, or has variables.
+    pub fn first_values(
+        &self,
+        claim: Claim,
+        nodes: impl Iterator<Item = Loc>,
+        liars: &[Loc],
+    ) -> Result<Vec<(Loc, Vec<Value>)>, Obstacle> {
+        let all = self.first_values_of_binders(claim, nodes, liars)?;
+        let [only] = <[_; 1]>::try_from(all).expect("the claim has one class");
+        Ok(only.into_iter().collect())
+    }
+
+    /// Like [`Self::first_values`], for each binder of a global property that is about states.
+    ///
+    /// # Errors
+    /// If these values cannot be computed.
+    ///
+    /// # Panics
+    /// If the claim is not [global](Self::is_global), or has variables.
+    pub fn first_values_of_binders(
+        &self,
+        claim: Claim,
+        nodes: impl Iterator<Item = Loc>,
+        liars: &[Loc],
+    ) -> Result<Vec<BTreeMap<Loc, Vec<Value>>>, Obstacle> {
+        let property = self.global_property(claim);
+        stack::allow(WORK_MAX);
+        let run = Run::without_events(liars).among(nodes);
+        let mut judge = Judge::new(self, &run);
+        let mut all = Vec::new();
+        for Placed { binder, class, nodes } in judge.place_binders(property, &Env::default())? {
+            let ty = element(&judge, binder.class);
+            let mut first = BTreeMap::new();
+            for node in nodes.into_keys() {
+                let values = judge.first_values(&class, node)?;
+                let values = values.iter().map(|value| self.leave(value, ty, binder.class.span));
+                first.insert(node, values.collect::<Option<_>>().ok_or(Obstacle::Functions)?);
+            }
+            all.push(first);
+        }
+        Ok(all)
+    }
+
+    /// Returns the states that a global property reads at nodes that do not run them, if there are
+    /// any. `nodes` are the honest nodes of the system.
+    ///
+    /// # Errors
+    /// If the property cannot be evaluated on these nodes.
+    ///
+    /// # Panics
+    /// If the claim is not [global](Self::is_global), or has variables.
+    pub fn foreign_states(
+        &self,
+        claim: Claim,
+        nodes: &[Loc],
+        liars: &[Loc],
+    ) -> Result<Option<ForeignStates>, Obstacle> {
+        let property = self.global_property(claim);
+        stack::ample(|| {
+            stack::allow(WORK_MAX);
+            let run = Run::without_events(liars).among(nodes.iter().copied());
+            let placed = Judge::new(self, &run).place_binders(property, &Env::default())?;
+            Ok(self.foreign_states_of(&placed))
+        })
+    }
+
+    fn global_property(&self, claim: Claim) -> &Property {
+        assert!(self.is_global(claim), "other claims have no nodes");
+        let Claim::Property(id) = claim else { unreachable!("it is a property") };
+        &self.program.hir[id]
+    }
+
+    /// Collects the foreign states of all binders, under the name of the first class that has one.
+    pub(super) fn foreign_states_of(&self, placed: &[Placed<'_>]) -> Option<ForeignStates> {
+        let mut class = None;
+        let mut places: BTreeMap<Span, BTreeSet<Loc>> = BTreeMap::new();
+        for Placed { binder, nodes, .. } in placed {
+            for (node, placement) in nodes {
+                for place in placement.foreign_states.values() {
+                    class.get_or_insert_with(|| self.spelled(binder.class_text, binder.class));
+                    places.entry(*place).or_default().insert(*node);
+                }
+            }
+        }
+        Some(ForeignStates { class: class?, places })
+    }
+}
