@@ -175,7 +175,8 @@ impl From<SimError> for Error {
             | SimError::Invalid(_) => input,
             SimError::Diverged(_) => input.help(
                 "the specification, the configuration, `--with` or evc has changed since the trace \
-                 was recorded",
+                 was recorded; `--follow` instead of `--replay` takes the steps that are still \
+                 possible",
             ),
             SimError::Disagreement { .. } => {
                 input.help("this is a bug in evc: report it with the specification and this seed")

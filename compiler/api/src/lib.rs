@@ -44,6 +44,7 @@
 //! the compiler's representations, such as `Hir` and `System`, only the names stay. Pass such a
 //! value on, and do not look into it.
 
+mod advice;
 mod answer;
 mod chart_format;
 pub mod conform;

@@ -2,7 +2,7 @@
 //!
 //! [`simulate`] makes one run and judges the claims on it. [`survey`] does so for many seeds,
 //! [`mixed_runs`] looks for deep mistakes, [`attack()`] orders the deliveries so that a claim stays
-//! open, and [`play()`] leaves each step to the caller.
+//! open, [`follow`] takes a trace as advice, and [`play()`] leaves each step to the caller.
 
 mod attack;
 mod mixed;
@@ -14,11 +14,13 @@ mod settings;
 
 use std::fmt;
 use std::ops::Range;
+use std::path::PathBuf;
 
 use evc_runtime::stack;
 use evc_sim::Claims;
 
 pub use attack::{Attack, AttackReport, attack};
+pub use evc_deployment::advice::Followed;
 pub use evc_runtime::sim::{Delay, Schedule};
 pub use evc_sim::{Counterexample, Liars, Lie, LieError, Settings as RunSettings, Survey};
 pub use mixed::{Mixed, MixedReport, mixed_run, mixed_runs};
@@ -40,6 +42,24 @@ use crate::style::Style;
 /// If a setting or a file that it names is wrong, or the run deviates from its trace.
 pub fn simulate(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> Result<Report> {
     stack::ample_once(|| Prepared::new(deployment, settings, host)?.simulate(settings.run.seed))
+}
+
+/// Takes those steps of a trace that are still possible, goes on by the schedule of the settings,
+/// and judges the claims on the run. A run of real nodes has one file for each program. The liars
+/// and the requests are those of the trace.
+///
+/// # Errors
+/// If a setting or a file is wrong, the settings name a trace to replay or liars, or the trace is
+/// that of another specification.
+pub fn follow(
+    deployment: &Deployment,
+    settings: &Settings,
+    trace: &[PathBuf],
+    host: &dyn Host,
+) -> Result<Report> {
+    stack::ample_once(|| {
+        Prepared::following(deployment, settings, trace, host)?.simulate(settings.run.seed)
+    })
 }
 
 /// The results of many runs.

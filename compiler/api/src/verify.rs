@@ -2,6 +2,7 @@
 //!
 //! [`verify`] searches the reachable states for a run that violates a claim, or that reaches a
 //! goal. Its [`Report`] has a [`Case`] for each set of liars; without liars, it has one.
+//! [`follow`] makes mixed runs that take a trace as advice.
 //! [`agree`] compares generated Rust with the interpreter in the same states.
 //!
 //! Reading order: `settings` and `selection` resolve what is asked, `search` takes one case after
@@ -15,6 +16,7 @@ mod case;
 mod comparison;
 mod covered;
 mod emitted;
+mod ends;
 mod explanation;
 mod explorer;
 mod json;
@@ -46,7 +48,8 @@ pub use explorer::{Explored, Explorer, NoRun};
 pub(crate) use json::Search as SearchJson;
 pub(crate) use mixed::coverage as mixed_coverage;
 pub use report::{Abandoned, Report};
-pub use search::{find, verify, verify_each, verify_selected};
+pub(crate) use search::verify_all_claims;
+pub use search::{find, follow, verify, verify_each, verify_selected};
 pub use selection::Selection;
 pub use settings::{Engine, Question, Settings, Task};
 pub use skipped_files::skipped_files;

@@ -1,12 +1,14 @@
-//! The tables `[verify.expect]` and `[verify.scenarios]`, which make a test suite of a
-//! configuration.
+//! The list `claims` of `[verify]`, and the tables `[verify.expect]` and `[verify.scenarios]`, which
+//! make a test suite of a configuration.
 
 use crate::failures::Failures;
 use crate::text::{Text, Word};
 
-/// The verdicts that a configuration expects of `evc verify`.
+/// The claims that a configuration gives to `evc verify`, and the verdicts that it expects.
 #[derive(Clone, Debug, Default)]
 pub struct Suite {
+    /// The names in the list `claims`. If there are none, all claims are checked.
+    pub claims: Vec<Word>,
     /// The table `[verify.expect]`, if there is one. The claims that it does not name have to hold.
     pub expectations: Option<Vec<Expectation>>,
     /// The tables below `[verify.scenarios]`, in the order of the file.

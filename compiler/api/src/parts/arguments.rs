@@ -6,10 +6,11 @@ use std::collections::BTreeMap;
 const FLAGS: [&str; 5] = ["--allow-faults", "--json", "--no-claims", "--plain", "--progress"];
 
 /// The options in which the parts of a search may differ.
-const IGNORED: [&str; 16] = [
+const IGNORED: [&str; 17] = [
     // The digest of a search covers the texts of these files, and the parameters.
     "-c",
     "--config",
+    "--follow",
     "--network",
     "--with",
     // These options suit a machine, like their defaults.

@@ -150,6 +150,7 @@ impl<'r> Runs<'r> {
                 .then(|| Scheme::new(settings, deployment, self.system))
                 .transpose()?,
             script: None,
+            advice: None,
             deliveries: None,
             seed: settings.seed,
             keeps_states: false,

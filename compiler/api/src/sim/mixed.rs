@@ -50,7 +50,7 @@ pub fn mixed_run(
     host: &dyn Host,
 ) -> Result<Report> {
     let search = search(settings, mixed, Share::Single, 0..1)?;
-    let case = verify::verify(deployment, &search, host)?.into_first();
+    let case = verify::verify_all_claims(deployment, &search, host)?.into_first();
     let SingleRun { trace, journal } = case.findings.single_run.expect("it was asked for");
     let run = Run::recorded(trace, Some(journal));
     let claims = Claims::of(&case.scope.deployment, &settings.check, false)?;
@@ -79,7 +79,7 @@ pub fn mixed_runs(
     host: &dyn Host,
 ) -> Result<MixedReport> {
     let search = search(settings, mixed, Share::All, runs)?;
-    Ok(MixedReport { search: verify::verify(deployment, &search, host)? })
+    Ok(MixedReport { search: verify::verify_all_claims(deployment, &search, host)? })
 }
 
 /// The verification that makes the runs.

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use evc_config::node::Config;
+use evc_deployment::advice::Advice;
 use evc_driver::Files;
 use evc_ir::System;
 use evc_runtime::sim::Schedule;
@@ -14,8 +15,9 @@ use evc_sim::{Claims, Needs, Recorded, Resources, Run, Scheme, Simulation, Verdi
 use super::omissions;
 use super::report::{Order, Report};
 use super::settings::{Engine, Settings};
+use crate::advice;
 use crate::deployment::Deployment;
-use crate::error::{Diagnostics, Result};
+use crate::error::{Diagnostics, Error, Result};
 use crate::host::{Host, diagnose, with_generated};
 use crate::specification::lower;
 use crate::verdicts;
@@ -41,6 +43,7 @@ pub(super) struct Prepared<'a> {
     /// The specification as message automata. The definition needs none.
     pub system: Option<System>,
     recorded: Option<Recorded>,
+    advice: Option<Advice>,
     environment: Environment,
     scheme: Option<Arc<Scheme>>,
 }
@@ -52,7 +55,7 @@ impl<'a> Prepared<'a> {
         settings: &'a Settings,
         host: &'a dyn Host,
     ) -> Result<Self> {
-        let prepared = Self::with_replay(deployment, settings, host, streamed)?;
+        let prepared = Self::with_replay(deployment, settings, host, streamed, None)?;
         let Self { deployment, system, recorded, .. } = &prepared;
         // The messages of liars in a trace are part of the trace.
         let scheme = match system {
@@ -70,7 +73,24 @@ impl<'a> Prepared<'a> {
         settings: &'a Settings,
         host: &'a dyn Host,
     ) -> Result<Self> {
-        Self::with_replay(deployment, settings, host, loaded)
+        Self::with_replay(deployment, settings, host, loaded, None)
+    }
+
+    /// Resolves the settings for a run that takes a trace as advice.
+    pub fn following(
+        deployment: &Deployment,
+        settings: &'a Settings,
+        trace: &[PathBuf],
+        host: &'a dyn Host,
+    ) -> Result<Self> {
+        let has_liars = settings.run.byzantine.is_some() || !settings.run.twins.is_empty();
+        if has_liars || !settings.replay.is_empty() {
+            let message = "a run that follows a trace has no other trace, and no other liars";
+            return Err(Error::environment(message)
+                .help("leave out `--replay`, `--byzantine` and `--twins`"));
+        }
+        let advice = advice::read(trace, deployment, host)?;
+        Self::with_replay(deployment, settings, host, loaded, Some(advice))
     }
 
     fn with_replay(
@@ -78,6 +98,7 @@ impl<'a> Prepared<'a> {
         settings: &'a Settings,
         host: &'a dyn Host,
         open: Open,
+        advice: Option<Advice>,
     ) -> Result<Self> {
         let files = &deployment.files;
         let analysis = &deployment.analysis;
@@ -95,9 +116,10 @@ impl<'a> Prepared<'a> {
             [] => None,
             paths => Some(open(files, paths, &deployment.config)?),
         };
-        let liars = match &recorded {
-            Some(recorded) => recorded.head.liars.clone(),
-            None => evc_sim::liars(&settings.run, &deployment)?,
+        let liars = match (&recorded, &advice) {
+            (Some(recorded), _) => recorded.head.liars.clone(),
+            (None, Some(advice)) => advice.liars.clone(),
+            (None, None) => evc_sim::liars(&settings.run, &deployment)?,
         };
         let deployment = if liars.is_empty() { deployment } else { deployment.with_liars(&liars) };
         evc_sim::check_schedule(&settings.run, &deployment)?;
@@ -111,6 +133,7 @@ impl<'a> Prepared<'a> {
             deployment: Arc::new(deployment),
             system,
             recorded,
+            advice,
             environment,
             scheme: None,
         })
@@ -129,6 +152,7 @@ impl<'a> Prepared<'a> {
             environment: &self.environment,
             scheme: self.scheme.clone(),
             script: self.recorded.as_ref(),
+            advice: self.advice.as_ref(),
             deliveries: None,
             seed: self.settings.run.seed,
             keeps_states: self.settings.keep.states,
@@ -153,6 +177,7 @@ impl<'a> Prepared<'a> {
         let simulation = Simulation { seed, needs, ..self.simulation() };
         let order = match run.schedule {
             _ if self.recorded.is_some() => Order::Recorded,
+            _ if self.advice.is_some() => Order::Followed { seed },
             Schedule::Timed => Order::Timed { seed },
             Schedule::Random => Order::Random { seed },
             Schedule::Fifo => Order::Fifo,

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use evc_chart::sequence::{self, Chart};
 use evc_deployment::Deployment;
+use evc_deployment::advice::Followed;
 use evc_runtime::trace::Trace;
 use evc_sim::{PRINTED_EVENTS_MAX, Run, Verdicts, network};
 
@@ -15,7 +16,7 @@ use crate::chart_format::ChartFormat;
 use crate::drawing::Drawing;
 use crate::left_out::LeftOut;
 use crate::style::Style;
-use crate::{json, verdicts};
+use crate::{advice, json, verdicts};
 
 /// A finished run, with the verdicts on its claims.
 pub struct Report {
@@ -35,6 +36,7 @@ pub(super) enum Order {
     Timed { seed: u64 },
     Random { seed: u64 },
     Mixed { seed: u64 },
+    Followed { seed: u64 },
     Fifo,
     Recorded,
     Adversarial,
@@ -59,6 +61,17 @@ impl Report {
     /// The verdicts, if there are claims.
     pub fn verdicts(&self) -> Option<&Verdicts> {
         self.verdicts.as_ref()
+    }
+
+    /// The steps of a trace that the run has taken and skipped, if it has [followed](super::follow)
+    /// one.
+    pub fn followed(&self) -> Option<&Followed> {
+        self.run.followed.as_ref()
+    }
+
+    /// The line of the text that counts these steps, without its end.
+    pub fn followed_line(&self) -> Option<String> {
+        self.followed().map(advice::line)
     }
 
     /// The steps, or their excerpt if the settings do not [keep](super::Keep) all of them.
@@ -110,6 +123,7 @@ impl Report {
         if let Some(run) = &self.explained {
             text += &format!("\n{}\n", sequence::steps(&self.chart_of(run), palette));
         }
+        text.extend(self.followed_line().map(|line| line + "\n"));
         text += &summary(&self.run);
         text.extend(self.verdicts().map(|verdicts| verdicts::text(verdicts, palette)));
         text + &self.left_out.text(style)
@@ -120,6 +134,7 @@ impl Report {
             Order::Timed { seed } => ("timed", Some(seed)),
             Order::Random { seed } => ("random", Some(seed)),
             Order::Mixed { seed } => ("mixed", Some(seed)),
+            Order::Followed { seed } => ("followed", Some(seed)),
             Order::Fifo => ("fifo", None),
             Order::Recorded => ("recorded", None),
             Order::Adversarial => ("adversarial", None),

@@ -6,7 +6,8 @@ use serde::Serialize;
 use super::case::Case;
 use super::report::{Abandoned, Report};
 use super::text::verdict_name;
-use super::unreached;
+use super::{ends, unreached};
+use crate::advice;
 use crate::answer::Answer;
 use crate::json::{self, Raw, Verdict};
 use crate::style::Style;
@@ -36,8 +37,15 @@ pub(crate) struct Search<'a> {
     depth: u32,
     /// The limit that has ended the search.
     limit: Option<String>,
+    /// The claims of the search that has reached that limit.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    claims_at_limit: Vec<String>,
     claims: Vec<Claim<'a>>,
     unreached: Option<unreached::Member<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ends: Option<ends::Member>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    followed: Option<advice::Member>,
     run: Option<Run>,
     #[serde(skip_serializing_if = "Option::is_none")]
     mixed: Option<Mixed>,
@@ -135,6 +143,10 @@ impl Case {
             tried: Vec::new(),
             assumptions: Vec::new(),
         });
+        let limit = match self.findings.conclusion() {
+            Conclusion::Cut(limit, _) => Some(limit.to_string()),
+            _ => None,
+        };
         Search {
             liars: self.liars().iter().map(|liar| liar.name()).collect(),
             answer: self.answer(),
@@ -143,12 +155,12 @@ impl Case {
             states_needed: self.findings.states_needed.max(coverage.states),
             transitions: coverage.transitions,
             depth: coverage.depth,
-            limit: match self.findings.conclusion() {
-                Conclusion::Cut(limit, _) => Some(limit.to_string()),
-                _ => None,
-            },
+            claims_at_limit: if limit.is_some() { self.claims_at_limit() } else { Vec::new() },
+            limit,
             claims: claims.map(|judgement| self.claim(judgement)).chain(lemma).collect(),
             unreached: self.unreached(),
+            ends: self.ends(),
+            followed: self.findings.followed.as_ref().map(advice::Member::of),
             run,
             mixed: self.findings.mixed.map(|counts| self.mixed(counts)),
         }

@@ -34,6 +34,9 @@ impl Case {
         let is_endless = stall.is_some() || self.findings.found.as_ref().is_some_and(repeats);
         let how = match self.scope.bounds.mixing.is_alone() {
             _ if self.findings.false_lemma.is_some() => ": the same command repeats it".to_owned(),
+            _ if self.findings.followed.is_some() => {
+                " by following the trace: the same command repeats it".to_owned()
+            }
             _ if self.findings.is_resumed => {
                 " by resuming an earlier one: the same command repeats it".to_owned()
             }

@@ -1,8 +1,12 @@
 //! Searches for runs that violate the claims of a specification.
 
+use std::path::PathBuf;
+
+use evc_deployment::advice::Advice;
 use evc_reference::{Claim, Reference};
 use evc_runtime::remote::Remote;
 use evc_runtime::stack;
+use evc_search::Delays;
 use evc_verify::{Engines, Findings, Lemmas, Scope, Share, Supervisor, Unhandled, VerifyError};
 
 use super::case::Case;
@@ -11,8 +15,9 @@ use super::omissions::{self, Demand};
 use super::report::Report;
 use super::selection::Selection;
 use super::settings::{Engine, Settings, scope};
+use crate::advice;
 use crate::deployment::Deployment;
-use crate::error::{Diagnostics, Result};
+use crate::error::{Diagnostics, Error, Result};
 use crate::host::{Host, with_generated};
 use crate::specification::lower;
 
@@ -22,6 +27,15 @@ use crate::specification::lower;
 /// If the settings do not fit the deployment, or the specification cannot be compiled.
 pub fn verify(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> Result<Report> {
     verify_each(deployment, settings, host, |_| Ok(()))
+}
+
+/// Like [`verify`], also for the claims that the list of the configuration leaves out.
+pub(crate) fn verify_all_claims(
+    deployment: &Deployment,
+    settings: &Settings,
+    host: &dyn Host,
+) -> Result<Report> {
+    verify_selected(deployment, settings, &Selection::all_claims(), host, |_| Ok(()))
 }
 
 /// Like [`verify`], and calls `show` with each case as soon as its search has ended.
@@ -46,13 +60,67 @@ pub fn verify_selected(
     settings: &Settings,
     selection: &Selection,
     host: &dyn Host,
+    show: impl FnMut(&Case) -> Result + Send,
+) -> Result<Report> {
+    search_cases(deployment, settings, selection, None, host, show)
+}
+
+/// Like [`verify_selected`], with mixed runs that take a trace as advice, and without another
+/// search. Half of the runs resume all steps of the trace that are possible, and half a random
+/// prefix of them. A run of real nodes has one file for each program.
+///
+/// # Errors
+/// Also if the settings have an upgrade, or the trace is that of another specification.
+pub fn follow(
+    deployment: &Deployment,
+    settings: &Settings,
+    selection: &Selection,
+    trace: &[PathBuf],
+    host: &dyn Host,
+    show: impl FnMut(&Case) -> Result + Send,
+) -> Result<Report> {
+    if settings.upgrade.is_some() {
+        return Err(Error::environment("a trace does not say when nodes turn to a new version")
+            .help("leave out `--from` or `--follow`"));
+    }
+    let mut settings = settings.clone();
+    settings.search.route = None;
+    settings.search.mixing.share = Share::All;
+    search_cases(deployment, &settings, selection, Some(trace), host, show)
+}
+
+/// Reads the trace that mixed runs follow, and lets its requests arrive in a scope.
+fn read_advice(
+    trace: &[PathBuf],
+    deployment: &Deployment,
+    scope: &mut Scope,
+    host: &dyn Host,
+) -> Result<Advice> {
+    let mut advice = advice::read(trace, deployment, host)?;
+    // A scope with timed delays cannot have clients.
+    if scope.bounds.network.delays != Delays::Timed {
+        let program = scope.deployment.program(&lower(&scope.deployment.analysis)?)?;
+        advice.add_clients(&mut scope.deployment, &program.schema())?;
+    }
+    Ok(advice)
+}
+
+/// Searches with one set of liars after the other. Mixed runs follow the trace, if there is one.
+fn search_cases(
+    deployment: &Deployment,
+    settings: &Settings,
+    selection: &Selection,
+    trace: Option<&[PathBuf]>,
+    host: &dyn Host,
     mut show: impl FnMut(&Case) -> Result + Send,
 ) -> Result<Report> {
     stack::ample_once(|| {
         let selected = selection.apply(deployment, settings)?;
         let deployment = selected.deployment.as_ref().unwrap_or(deployment);
         let settings = &selected.settings;
-        let task = settings.resolve(deployment, host)?;
+        let mut task = settings.resolve(deployment, host)?;
+        let advice = trace.map(|trace| read_advice(trace, deployment, &mut task.scope, host));
+        let advice = advice.transpose()?;
         let supervisor = host.supervisor(&task.scope.bounds);
         let search = |scope: Scope, wanted: Option<&[Claim]>| -> Result<Case> {
             supervisor.resume();
@@ -62,15 +130,17 @@ pub fn verify_selected(
             claims.retain(|claim| wanted.is_none_or(|wanted| wanted.contains(claim)));
             // A draft of a proof must not change the verdict of an exhaustive search.
             let checks_lemmas = scope.bounds.mixing.share == Share::All
+                && advice.is_none()
                 && task.goal.is_none()
                 && claims.len() == count
                 && scope.upgrade.is_none();
             let proof = || ProofFile::of(&scope.deployment, &*deployment.files, host);
             let proof = checks_lemmas.then(proof).flatten();
             let lemmas = proof.as_ref().map(|proof| proof as &dyn Lemmas);
+            let mixed = MixedInput { lemmas, advice: advice.as_ref() };
             let engine = settings.engine;
             let findings =
-                find_with(&scope, &reference, &claims, lemmas, engine, &*supervisor, host)?;
+                find_with(&scope, &reference, &claims, mixed, engine, &*supervisor, host)?;
             supervisor.pause();
             let goal = task.goal().map(str::to_owned);
             let upgrade = settings.upgrade.clone();
@@ -117,15 +187,24 @@ pub fn find(
     supervisor: &dyn Supervisor,
     host: &dyn Host,
 ) -> Result<Findings> {
-    find_with(scope, reference, claims, None, engine, supervisor, host)
+    find_with(scope, reference, claims, MixedInput::default(), engine, supervisor, host)
 }
 
-/// Like [`find`], and mixed runs also check some lemmas.
+/// The input that only mixed runs use.
+#[derive(Clone, Copy, Default)]
+struct MixedInput<'a> {
+    /// The lemmas that they also check.
+    lemmas: Option<&'a dyn Lemmas>,
+    /// The trace that they follow.
+    advice: Option<&'a Advice>,
+}
+
+/// Like [`find`], with further input for mixed runs.
 fn find_with(
     scope: &Scope,
     reference: &Reference,
     claims: &[Claim],
-    lemmas: Option<&dyn Lemmas>,
+    MixedInput { lemmas, advice }: MixedInput<'_>,
     engine: Engine,
     supervisor: &dyn Supervisor,
     host: &dyn Host,
@@ -133,7 +212,7 @@ fn find_with(
     let deployment = &scope.deployment;
     let find = |generated: Option<&Remote>| {
         let unhandled = Unhandled::with_claims(!claims.is_empty());
-        let engines = Engines { supervisor, generated, unhandled, lemmas };
+        let engines = Engines { supervisor, generated, unhandled, lemmas, advice };
         evc_verify::verify(&engines, scope, reference, claims).map_err(|error| match error {
             VerifyError::NotLowered(found) => {
                 Diagnostics::new(&deployment.analysis.sources, found).into()

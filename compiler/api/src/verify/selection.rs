@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use evc_base::{Diagnostic, codes};
-use evc_config::{Expected, Scenario, Suite};
+use evc_config::{Expected, Scenario, Suite, Word};
 use evc_driver::config::Override;
 use evc_reference::{Claim, NoClaim, Reference};
 
@@ -12,17 +12,23 @@ use crate::deployment::{Deployment, read};
 use crate::error::{Diagnostics, Error, Result, claim_help};
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 
-/// The claims of a verification, and whether it is a test. The default is all claims, without
-/// expectations. A search for a goal ignores the selection.
+/// The reason for leaving out a claim that the configuration does not list.
+const OTHERS_LISTED: &str = "`claims` in `[verify]` selects other claims";
+
+/// The claims of a verification, and whether it is a test. The default is the claims that the
+/// configuration lists, or else all claims, without expectations. A search for a goal ignores the
+/// selection.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Selection {
-    /// The claims or propositions that are checked instead of all claims, if any are named.
+    /// The claims or propositions that are checked instead of the default, if any are named.
     pub only: Vec<String>,
     /// Whether the answer says if the verdicts are those of `[verify.expect]`, where the
     /// configuration has that table.
     pub has_expectations: bool,
     scenario: Option<Scenario>,
+    /// Whether the list `claims` of the configuration has no effect.
+    ignores_list: bool,
 }
 
 /// A claim with the verdict that it has to get. Several claims can have the same name.
@@ -50,6 +56,11 @@ impl Selection {
     /// The reason for leaving out a claim, a scenario or a specification to which `only` does not
     /// apply.
     pub const OTHERS_SELECTED: &str = "`--only` selects other claims";
+
+    /// All claims, whichever the configuration lists. Other commands than `evc verify` need that.
+    pub(crate) fn all_claims() -> Self {
+        Self { ignores_list: true, ..Self::default() }
+    }
 
     /// The same selection in each scenario of a configuration that checks one of its claims, or a
     /// proposition that the settings name.
@@ -81,7 +92,8 @@ impl Selection {
         let suite = &deployment.configuration.suite;
         let is_suite = self.scenario.is_some() || self.has_expectations && !suite.is_empty();
         let Question::Claims(checked) = &settings.question else { return Ok(selected) };
-        if self.only.is_empty() && !is_suite {
+        let (only, others_selected) = self.chosen_names(suite);
+        if only.is_empty() && !is_suite {
             return Ok(selected);
         }
         let reference = &deployment.reference()?;
@@ -97,7 +109,7 @@ impl Selection {
             let found = table?.iter().find(|expectation| expectation.claim.text == *name);
             found.map(|expectation| expectation.verdict)
         };
-        let asked = [&self.only[..], checked].concat();
+        let asked = [&only[..], checked].concat();
         let listed = table.into_iter().flatten().map(|expectation| &expectation.claim.text);
         let named: Vec<String> = asked.iter().chain(listed).cloned().collect();
         let mut expectations = Vec::new();
@@ -105,11 +117,11 @@ impl Selection {
             let name = reference.name(claim);
             let verdict = expected(&name).or(self.scenario.is_none().then_some(Expected::Held));
             let reason = match verdict {
-                Some(verdict) if self.only.is_empty() || asked.contains(&name) => {
+                Some(verdict) if only.is_empty() || asked.contains(&name) => {
                     expectations.push(Expectation { claim, name, verdict });
                     continue;
                 }
-                Some(_) => Self::OTHERS_SELECTED,
+                Some(_) => others_selected,
                 None => "a scenario checks only the claims in its `expect`",
             };
             selected.left_out.add(Omission::named(OmissionKind::Claim, [name], reason).accepted());
@@ -118,6 +130,15 @@ impl Selection {
         selected.is_test = is_suite;
         selected.settings.question = Question::Claims(named);
         Ok(selected)
+    }
+
+    /// The names that are checked instead of all claims, with the reason for leaving out the
+    /// others. A scenario names its own claims, so the list of the configuration does not apply.
+    fn chosen_names(&self, suite: &Suite) -> (Vec<String>, &'static str) {
+        if !self.only.is_empty() || self.scenario.is_some() || self.ignores_list {
+            return (self.only.clone(), Self::OTHERS_SELECTED);
+        }
+        (suite.claims.iter().map(|claim| claim.text.clone()).collect(), OTHERS_LISTED)
     }
 }
 
@@ -147,15 +168,26 @@ impl Selected {
     }
 }
 
-/// Checks that each name in the tables of a suite is that of a claim or a proposition.
+/// Checks that each name in a suite is that of a claim or a proposition, and that the list `claims`
+/// leaves out no claim of `[verify.expect]`.
 fn check_names(suite: &Suite, reference: &Reference, deployment: &Deployment) -> Result {
     let tables = suite.expectations.iter().chain(suite.scenarios.iter().map(|it| &it.expectations));
-    let error = |evc_config::Expectation { claim, .. }: &evc_config::Expectation| {
+    let error = |claim: &Word| {
         let error: NoClaim = reference.claim(&claim.text).err()?;
         let found = Diagnostic::error(codes::CONFIG_SYNTAX, claim.span, error.to_string());
         Some(found.here("not a claim").help(claim_help(&error)))
     };
-    let errors: Vec<_> = tables.flatten().filter_map(error).collect();
+    let names = suite.claims.iter().chain(tables.flatten().map(|it| &it.claim));
+    let mut errors: Vec<_> = names.filter_map(error).collect();
+    for evc_config::Expectation { claim, .. } in suite.expectations.iter().flatten() {
+        let name = &claim.text;
+        let is_listed = suite.claims.is_empty() || suite.claims.iter().any(|it| it.text == *name);
+        if !is_listed && reference.claim(name).is_ok() {
+            let message = format!("a verdict is expected of `{name}`, but `claims` leaves it out");
+            let found = Diagnostic::error(codes::CONFIG_SYNTAX, claim.span, message);
+            errors.push(found.here("never checked").help(format!("add `\"{name}\"` to `claims`")));
+        }
+    }
     match errors.is_empty() {
         true => Ok(()),
         false => Err(Error::from(Diagnostics::new(&deployment.warnings().sources, errors))),

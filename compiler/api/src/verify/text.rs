@@ -15,6 +15,7 @@ use super::case::Case;
 use super::covered::{clients, conditions, environment, failures, incomplete, proved_environment};
 use super::explanation::steps;
 use super::{mixed, unreduced, vacuity};
+use crate::advice;
 use crate::answer::Answer;
 use crate::style::Style;
 use crate::verdicts::locality;
@@ -111,6 +112,7 @@ impl Case {
         }
         text.extend(findings.stall.iter().map(|stall| self.stall(stall, style)));
         text.push_str(&self.unreached_line());
+        text.push_str(&self.ends_line());
         findings.growth.iter().for_each(|sentence| text.push_str(&format!("growth: {sentence}\n")));
         text
     }
@@ -152,6 +154,7 @@ impl Case {
             }
             runs => text.extend(runs.map(|runs| format!("beside the search: {runs}\n"))),
         }
+        text.extend(findings.followed.iter().map(|followed| advice::line(followed) + "\n"));
         let obstacle = findings.remarks.symmetry.iter().filter(|_| self.symmetry().is_none());
         text.extend(obstacle.map(|line| format!("{line}\n")));
         if findings.remarks.is_saturated {
@@ -272,7 +275,8 @@ impl Case {
                 let hints =
                     [(!has_visited_all).then_some(MIXED_HINT), disk_helps.then_some(DISK_HINT)];
                 let hints: String = hints.into_iter().flatten().collect();
-                return hints + &incomplete(limit, &coverage, self.scope.bounds.network);
+                let line = incomplete(limit, &coverage, self.scope.bounds.network);
+                return hints + &line + &self.clause_on_limit();
             }
             // The search has ended when it found that too much is forgotten.
             Conclusion::Undecided
@@ -299,6 +303,27 @@ impl Case {
         let samples =
             if is_sampled { "; quantifiers range over the values that occur" } else { "" };
         format!("{verdict} {covered}{provisos}{samples}")
+    }
+
+    /// The names of the claims of the search that has reached the first limit.
+    pub(super) fn claims_at_limit(&self) -> Vec<String> {
+        let claims = self.findings.claims_at_limit().iter().filter(|_| self.goal.is_none());
+        let mut names = Vec::new();
+        for name in claims.map(|claim| self.reference.name(*claim)) {
+            if !names.contains(&name) {
+                names.push(name);
+            }
+        }
+        names
+    }
+
+    /// The end of the last line that names these claims; empty if there are none.
+    fn clause_on_limit(&self) -> String {
+        let names: Vec<_> = self.claims_at_limit().iter().map(|name| format!("`{name}`")).collect();
+        match names.is_empty() {
+            true => String::new(),
+            false => format!("; this was the search for {}", joined(&names)),
+        }
     }
 
     /// The parts of the scope besides the network. Each last line about all runs has them.

@@ -95,6 +95,17 @@ impl<'a> Liars<'a> {
         alike::distinct(&self.tried.lies, &self.universe).into()
     }
 
+    /// Like [`Self::lies`], with some further lies. Each needs the signatures that it contains.
+    pub fn lies_with(&self, further: &[Lie<Message>]) -> Arc<Lies<Message>> {
+        let mut lies = self.tried.lies.clone();
+        for lie in further {
+            if !lies.contains(lie) {
+                lies.push(lie.clone());
+            }
+        }
+        alike::distinct(&lies, &self.universe).into()
+    }
+
     /// Adds messages that have occurred in a search.
     ///
     /// # Errors

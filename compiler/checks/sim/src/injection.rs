@@ -9,7 +9,7 @@ use std::ops::Range;
 use evc_deployment::{Client, Environment, Interval};
 use evc_runtime::rng::Rng;
 use evc_runtime::sim::{Effect, Layer, Network, Pending, Step, World};
-use evc_runtime::trace::Choice;
+use evc_runtime::trace::{Choice, Summary};
 use evc_runtime::{Header, Loc, Process, Schema};
 
 /// The spans of time within which requests arrive and links are cut, in milliseconds.
@@ -79,6 +79,17 @@ impl Injector {
                 network.with(Layer::from(Effect::Partition(sides)).during(begins_ms, ends_ms));
         }
         network
+    }
+
+    /// Counts the failures of the steps so far, which others have chosen, against the budgets.
+    pub fn deduct(&mut self, Summary { lost, duplicated, crashed, recovered, .. }: Summary) {
+        let deduct = |left: &mut u32, spent: u64| {
+            *left = left.saturating_sub(u32::try_from(spent).unwrap_or(u32::MAX));
+        };
+        deduct(&mut self.left.drop, lost);
+        deduct(&mut self.left.dup, duplicated);
+        deduct(&mut self.left.crashes.count, recovered);
+        deduct(&mut self.left.stops.count, crashed - recovered);
     }
 
     /// Whether the next step is the recovery of a crashed node.

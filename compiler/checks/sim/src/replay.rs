@@ -76,6 +76,11 @@ impl Recorded {
         Ok(Self { source, head, posted, notes })
     }
 
+    /// The name of its file, or the names of its files.
+    pub fn name(&self) -> &str {
+        self.source.name()
+    }
+
     /// Whether real nodes have written it. They may have been stopped at any time.
     pub fn is_live(&self) -> bool {
         matches!(self.source, Source::Text { is_live: true, .. })

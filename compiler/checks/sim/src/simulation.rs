@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 use std::sync::Arc;
 
+use evc_deployment::advice::{self, Advice, Followed};
 use evc_deployment::history::Journal;
 use evc_deployment::{Deployment, posted};
 use evc_runtime::sim::{Network, Options, Schedule, Step, World};
@@ -12,6 +13,7 @@ use evc_runtime::{Header, Loc, Process, Schema};
 use crate::adversary::{Adversary, Scheme};
 use crate::attack::state::Delivery;
 use crate::error::{Outcome, SimError, invalid};
+use crate::follower::Follower;
 use crate::injection::Injector;
 use crate::network::Environment;
 use crate::recording::{Needs, Recording, Spool};
@@ -35,6 +37,8 @@ pub struct Simulation<'a> {
     pub scheme: Option<Arc<Scheme>>,
     /// The trace to replay, if there is one.
     pub script: Option<&'a Recorded>,
+    /// The trace that the run follows before its schedule takes over, if there is one.
+    pub advice: Option<&'a Advice>,
     /// The steps that an attacker has chosen, if there is one.
     pub deliveries: Option<&'a [Delivery]>,
     /// The seed of all random choices.
@@ -59,6 +63,8 @@ pub struct Run {
     pub notes: String,
     /// Whether the default limit of steps has ended the run.
     pub is_at_default_limit: bool,
+    /// The steps of its advice that it has taken, if it has had advice.
+    pub followed: Option<Followed>,
 }
 
 impl Run {
@@ -71,6 +77,7 @@ impl Run {
             journal,
             notes: String::new(),
             is_at_default_limit: false,
+            followed: None,
         }
     }
 
@@ -137,6 +144,11 @@ impl Simulation<'_> {
                 let recorded = replay::posted(&script.posted, config, &schema)?;
                 recorded.into_iter().map(|request| (0, request)).collect()
             }
+            None if let Some(advice) = self.advice => {
+                // The step of a request that is no message any more is skipped.
+                let typed = |it: &Posted| Some((0, (it.to, advice::message(it, config, &schema)?)));
+                advice.posted.iter().filter_map(typed).collect()
+            }
             None => deployment
                 .clients(&schema)?
                 .iter()
@@ -180,7 +192,15 @@ impl Simulation<'_> {
         let text = trace.to_json_lines();
         let journal = self.retell(world, &Written::read(&text).map_err(invalid)?)?;
         let notes = crash::in_vain(ended);
-        Ok(Run { trace, spool: None, network, journal, notes, is_at_default_limit: false })
+        Ok(Run {
+            trace,
+            spool: None,
+            network,
+            journal,
+            notes,
+            is_at_default_limit: false,
+            followed: None,
+        })
     }
 
     /// Replays a recorded run.
@@ -207,6 +227,7 @@ impl Simulation<'_> {
             journal: recorder.map(|recorder| recorder.journal),
             notes: String::new(),
             is_at_default_limit: false,
+            followed: None,
         })
     }
 
@@ -233,7 +254,7 @@ impl Simulation<'_> {
         Ok(Run::recorded(trace, recorder.map(|recorder| recorder.journal)))
     }
 
-    /// Steps a world until nothing is left to do, or a limit is reached.
+    /// Steps a world until nothing is left to do, or a limit is reached. Advice comes first.
     fn finish<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         Start { mut world, network, posted, mut injector }: Start<P, S>,
@@ -241,6 +262,18 @@ impl Simulation<'_> {
     ) -> Outcome<Run> {
         let mut recording = Recording::new(self.needs.clone(), self.resources.disk.clone());
         let mut recorder = self.recorder(&world);
+        let mut followed = None;
+        if let Some(advice) = self.advice {
+            let mut follower = Follower::new(advice, self.deployment, &world)?;
+            while world.steps() < self.settings.steps
+                && let Some(step) = follower.step(&mut world)
+            {
+                recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+                recording.push(step, &world)?;
+            }
+            injector.deduct(world.summary());
+            followed = Some(follower.followed);
+        }
         let is_late = |world: &mut World<P, S>| {
             let next_ms = |world: &mut World<P, S>| world.next_ms().unwrap_or(world.now_ms());
             self.settings.duration_ms.is_some_and(|end_ms| next_ms(world) > end_ms)
@@ -267,7 +300,7 @@ impl Simulation<'_> {
             notes.push_str(&format!("stopped after {steps} steps: `--steps` allows more\n"));
         }
         let journal = recorder.map(|recorder| recorder.journal);
-        Ok(Run { trace, spool, network, journal, notes, is_at_default_limit })
+        Ok(Run { trace, spool, network, journal, notes, is_at_default_limit, followed })
     }
 
     /// Whether a run is not complete: a message is in flight, or a fair action can happen.

@@ -114,6 +114,7 @@ pub use confirm::confirmation::Confirmed;
 pub use confirm::counterexample::{End, Found, Length, Stall};
 pub use confirm::cover::{Cover, SearchedSteps, Transition, searched_steps};
 pub use confirm::lockstep::{Difference, Miscompilation};
+pub use confirm::random_runs::Ends;
 pub use confirm::replay::Replayed;
 pub use error::{Conflict, Outcome, VerifyError};
 pub use evc_liars::{Gap, Lying};

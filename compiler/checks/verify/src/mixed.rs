@@ -16,6 +16,7 @@
 //! | `runner` | a walk, with its choices and the `monitors` that judge it step by step |
 //! | `features` | coarse descriptions of steps: their branches, and the order among the nodes |
 //! | `corpus` | a prefix of a run for each feature, which later runs resume |
+//! | `guide` | the possible steps of a trace, which all runs resume if there is one |
 //! | `worker` | the processes with monitors for their claims, and the runs of one thread |
 //! | `instrumented` | the claims, and the specification with the observations of their monitors |
 //! | `triage` | a run with an alarm, shortened and then confirmed or refuted by the definition |
@@ -36,6 +37,7 @@ mod convergence_monitor;
 mod corpus;
 mod features;
 pub(crate) mod growth;
+mod guide;
 mod instrumented;
 pub(crate) mod lemmas;
 mod monitors;

@@ -484,6 +484,11 @@ impl<'a> Plan<'a> {
             self.rounds.iter_mut().for_each(|later| later.claims.retain(|other| other != claim));
         }
         self.pass_on(&searched);
+        if searched.limit.is_some() {
+            let judged = searched.claims.iter().filter(|(_, evidence)| evidence.is_searched());
+            let claims = judged.map(|(claim, _)| self.instances.claim_of_text(*claim));
+            self.findings.limit.attribute_to(claims);
+        }
         let open = self.findings.record(searched);
         self.applications.extend(open.into_iter().map(|open| (open.claim.claim, open)));
     }

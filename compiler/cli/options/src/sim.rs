@@ -113,6 +113,11 @@ pub struct Arguments {
         ["seed", "steps", "schedule", "delay", "drop_rate", "dup_rate", "crash_at", "network",
          "byzantine", "twins", "lies", "stops", "crashes", "recovery", "cuts", "links"])]
     pub replay: Vec<PathBuf>,
+    /// Take the steps of a trace that are still possible, and then go on by the schedule. Unlike
+    /// `--replay`, it accepts a specification that has changed
+    #[arg(long, value_name = "TRACE", num_args = 1.., conflicts_with_all =
+        ["replay", "runs", "attack", "interactive", "byzantine", "twins", "lies"])]
+    pub follow: Vec<PathBuf>,
     /// Choose the order of deliveries so that this liveness claim stays open, while every message
     /// arrives. The timed schedule keeps to the delays of the network; the others have no clock
     #[arg(long, value_name = "CLAIM", conflicts_with_all =
@@ -185,6 +190,12 @@ impl Arguments {
         if self.calm.is_some() && !is_mixed {
             return Err(Error::environment("`--calm` belongs to the mixed schedule")
                 .help("add `--schedule mixed`"));
+        }
+        if is_mixed && !self.follow.is_empty() {
+            return Err(Error::environment(
+                "the mixed schedule cannot be combined with `--follow`",
+            )
+            .help("`evc verify --follow` makes mixed runs that follow a trace"));
         }
         if is_mixed && (self.interactive || self.attack.is_some()) {
             return Err(Error::environment("the mixed schedule chooses each step itself")

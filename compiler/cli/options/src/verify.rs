@@ -114,6 +114,15 @@ pub struct Arguments {
     /// it are for systems too large for it
     #[arg(long, value_name = "ORDER", default_value = "auto")]
     search: Search,
+    /// Make only mixed runs, which begin with the steps of a trace that are still possible: half
+    /// with all of these steps, and half with a random prefix. Never says `verified`
+    #[arg(
+        long,
+        value_name = "TRACE",
+        num_args = 1..,
+        conflicts_with_all = ["agree", "disk", "explore", "from", "max_states"]
+    )]
+    pub follow: Vec<PathBuf>,
     /// Suspect a stall if a request of a mixed run stays open for this many steps without failures;
     /// 0 looks for no stalls
     #[arg(long, value_name = "STEPS", default_value_t = Mixing::CALM_STEPS)]
@@ -173,7 +182,7 @@ pub struct Arguments {
         conflicts_with = "agree"
     )]
     pub explore: Option<u16>,
-    /// Write the trace of the counterexample to a file, for `evc sim --replay`
+    /// Write the trace of the counterexample to a file, for `evc sim --replay` or `--follow`
     #[arg(long, value_name = "OUT")]
     pub trace: Option<PathBuf>,
     /// Write a sequence chart of the counterexample to a .html, .svg or .txt file
@@ -265,13 +274,19 @@ enum Promises {
 impl Arguments {
     /// Checks that the order of the search obeys the other options.
     pub fn check_order(&self) -> evc_api::Result {
+        if !self.follow.is_empty() && !matches!(self.search, Search::Auto | Search::Mixed) {
+            return Err(
+                Error::environment("only mixed runs follow a trace").help("leave out `--search`")
+            );
+        }
         if self.max_states.is_some() && matches!(self.search, Search::Mixed) {
             return Err(Error::environment(
                 "mixed runs store no states, so `--max-states` cannot end them",
             )
             .help("use `--runs` or `--time`"));
         }
-        let is_breadth_first = matches!(self.search, Search::Auto | Search::Breadth);
+        let is_breadth_first =
+            matches!(self.search, Search::Auto | Search::Breadth) && self.follow.is_empty();
         if self.disk.is_some() && !is_breadth_first {
             return Err(Error::environment("only a breadth-first search moves states to a disk")
                 .help("leave out `--disk` or `--search`"));
@@ -305,10 +320,12 @@ impl Arguments {
     }
 
     /// The claims to check. A part leaves the verdict to `evc join`, so it has no expectations.
+    /// Those of a configuration are not about the runs that follow a trace either.
     pub fn selection(&self) -> Selection {
         let mut selection = Selection::default();
         selection.only.clone_from(&self.only);
-        selection.has_expectations = self.part.is_none() && self.reach.is_none() && !self.agree;
+        selection.has_expectations =
+            self.part.is_none() && self.reach.is_none() && !self.agree && self.follow.is_empty();
         selection
     }
 

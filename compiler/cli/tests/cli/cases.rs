@@ -67,6 +67,7 @@ evc_tests::test_each! {
     delayed_answers,
     expectations,
     false_parts,
+    following,
     foreign_states,
     global_invariants,
     goals,
@@ -74,6 +75,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     growth,
     halted_processes,
+    hangs,
     #[ignore = "slow"]
     hidden_values,
     #[ignore = "slow"]
@@ -91,6 +93,7 @@ evc_tests::test_each! {
     lies,
     lies_of_other_places,
     limits,
+    listed_claims,
     #[ignore = "slow"]
     liveness,
     liveness_and_duplicates,

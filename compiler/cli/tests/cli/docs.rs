@@ -36,6 +36,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     contracts,
     database,
+    deadlock,
     declarations,
     deployment,
     examples,

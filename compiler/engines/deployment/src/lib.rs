@@ -4,7 +4,8 @@
 //!
 //! The crate also has the record of a run besides its trace: a [`history`] stores incidents and
 //! states. [`Remembered`] names the variables of a state, with the help of [`roles`]; [`contrast`]
-//! shortens the values of all reports, which [`columns`] measures.
+//! shortens the values of all reports, which [`columns`] measures. [`advice`] is a trace that a run
+//! of a changed specification follows as far as it can.
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -22,6 +23,7 @@ use evc_runtime::trace::Trace;
 use evc_runtime::{Fault, Function, Header, Loc, Schema, Value};
 use evc_spec::{self as spec, Analysis, Configuration};
 
+pub mod advice;
 pub mod columns;
 pub mod contrast;
 mod environment;

@@ -1,4 +1,4 @@
-//! Parses the verdicts that a configuration expects, and its scenarios.
+//! Parses the claims that a configuration lists, the verdicts that it expects, and its scenarios.
 
 use evc_base::alternatives;
 
@@ -6,10 +6,14 @@ use super::{Tables, key, parameter};
 use crate::failures::Failures;
 use crate::fields::{Field, Read, Table, missing_key};
 use crate::suite::{Expectation, Expected, Scenario};
+use crate::text::Word;
 
 impl Tables {
-    /// Reads the tables `expect` and `scenarios` within `[verify]`.
+    /// Reads the list `claims`, and the tables `expect` and `scenarios`, within `[verify]`.
     pub(super) fn suite(&mut self, verify: &Table<'_>) {
+        let names = self.found.optional(verify, "claims", elements_of_claims).unwrap_or_default();
+        self.document.suite.claims =
+            names.into_iter().filter_map(|name| self.found.keep(claim_name(name))).collect();
         self.document.suite.expectations = self.expectations(verify, "verify");
         let all = self.found.optional(verify, "scenarios", |it| it.table("verify.scenarios.NAME"));
         self.each(all.map_or(Vec::new(), |table| table.fields), Self::scenario);
@@ -46,6 +50,20 @@ impl Tables {
         };
         Some(table.fields.into_iter().filter_map(expectation).collect())
     }
+}
+
+fn elements_of_claims(field: Field<'_>) -> Read<Vec<Field<'_>>> {
+    let help = "write it as in `claims = [\"agreement\"]`";
+    let names = field.as_array().ok_or_else(|| field.wrong_form("an array of names", help))?;
+    if names.is_empty() {
+        let help = "name at least one claim, or remove the line to check all claims";
+        return Err(field.invalid("no claim", help));
+    }
+    Ok(names)
+}
+
+fn claim_name(field: Field<'_>) -> Read<Word> {
+    Ok(Word { text: field.string("the name of a claim")?.into(), span: field.span })
 }
 
 fn verdict(field: Field<'_>) -> Read<Expected> {

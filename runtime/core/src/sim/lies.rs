@@ -29,6 +29,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         Ok(Step::Event(record))
     }
 
+    /// Like [`World::lie`], at a given time.
+    ///
+    /// # Errors
+    /// If there is no node at `to`; only the time has changed then.
+    pub fn lie_at(&mut self, by: Loc, to: Loc, msg: P::Msg, time_ms: u64) -> Result<Step, Refusal> {
+        self.following = true;
+        self.now_ms = time_ms;
+        let told = self.lie(by, to, msg);
+        self.following = false;
+        told
+    }
+
     /// Whether a node has still to handle its boot message, which comes before all others.
     pub fn boots(&self) -> bool {
         self.boots.iter().any(|ticket| self.in_flight.get(*ticket).is_some())

@@ -89,7 +89,7 @@ pub fn searched(
 
         let mut settings = verify::Settings::default();
         settings.search.failures = failures.clone();
-        let verification = verify::verify(deployment, &settings, host)?;
+        let verification = verify::verify_all_claims(deployment, &settings, host)?;
         let mut left_out = verification.left_out().clone();
         if verification.answer() == Answer::No {
             let reason = "the specification itself does not hold";

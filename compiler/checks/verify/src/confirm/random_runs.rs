@@ -3,14 +3,18 @@
 //! A search judges claims by its observations of single steps. Before a claim counts as verified,
 //! the definition of the language judges it on whole runs in the environment of its verdict. This
 //! check shares neither the translation of claims nor the reductions with the searches.
+//!
+//! If all claims are about safety, none of them excludes that a run hangs. The round then counts
+//! the runs that come to an end. A search cannot do that, because its reductions do not keep ends.
 
 use std::ops::RangeInclusive;
 
+use evc_claims::Automaton;
 use evc_interp::Message;
 use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::rng::Rng;
-use evc_search::{Choice, Keeping, Network};
+use evc_search::{Choice, DeliveryConstraint, Keeping, Network};
 
 use crate::budget::{EXPRESSIONS_FOR_STATE, RANDOM_RUNS};
 use crate::confirm::counterexample::{End, Suspect};
@@ -46,17 +50,39 @@ const REPETITIONS: u32 = 2;
 /// The number of lies among which the liars of one run choose.
 const LIES: usize = 4;
 
+/// The number of random runs that come to a state in which nothing can happen: no node boots, no
+/// message or request can arrive, and no action is enabled. Failures and lies may still be possible.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Ends {
+    /// The number of all random runs.
+    pub runs: u64,
+    /// The number of those with such a state.
+    pub ended: u64,
+}
+
+/// A run with random choices of the environment.
+pub(crate) struct RandomRun {
+    choices: Vec<Choice<Message>>,
+    pub(crate) run: Run,
+    /// Whether no message is in flight at its end, and no fair action can happen.
+    is_complete: bool,
+    /// Whether it has a state in which [nothing can happen](Ends).
+    has_ended: bool,
+}
+
 /// A random run with the verdicts of the definition.
 struct JudgedRun {
     network: Network,
     choices: Vec<Choice<Message>>,
     is_complete: bool,
+    has_ended: bool,
     /// The verdicts, each with the index of its claim among the findings.
     verdicts: Vec<(usize, Verdict)>,
     work: u64,
 }
 
-/// Replaces the verdict on a claim that a random run violates.
+/// Replaces the verdict on a claim that a random run violates, and counts the runs that end.
 pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
     let judges: Vec<Reference> = match findings.coverage.states < WAVE_STATES_MIN {
         true => vec![task.reference.clone()],
@@ -65,6 +91,7 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
     let shares = judges.len() as u64 + RESERVED_RUNS;
     let mut work = 0;
     let mut made = 0;
+    let mut ends = Ends::default();
     let mut seeds = 0..task.bounds.runs;
     while !seeds.is_empty() && !task.supervisor.is_over() {
         let affordable = (WORK.saturating_sub(work) / shares * made).checked_div(work);
@@ -77,13 +104,34 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
             let run = run?;
             made += run.choices.len() as u64;
             work += run.work;
+            ends.runs += 1;
+            ends.ended += u64::from(run.has_ended);
             run.record(task, findings)?;
             if findings.found.is_some() {
                 return Ok(());
             }
         }
     }
+    // A run that `[verify.only]` cuts short says nothing about the ends of the protocol.
+    let is_telling = ends.runs > 0
+        && task.cuts_runs().is_none()
+        && findings.claims.iter().all(|entry| allows_any_end(task, entry));
+    findings.ends = is_telling.then_some(ends);
     Ok(())
+}
+
+/// Whether a claim is known to hold, and promises no later event or state.
+fn allows_any_end(task: &Task<'_>, judgement: &Judgement) -> bool {
+    let reference = &task.reference;
+    let claim = judgement.claim;
+    let is_liveness = || match claim {
+        Claim::Refinement(_) => false,
+        _ if reference.is_convergence(claim) => true,
+        _ => Automaton::of_violation(reference, claim).is_ok_and(|it| it.form.is_liveness),
+    };
+    // With `[verify.forget]`, one search over complete runs judges all claims.
+    let has_prefixes = is_safety(judgement) || task.forgets() && judgement.status < Status::Covered;
+    has_prefixes && !is_liveness()
 }
 
 impl JudgedRun {
@@ -100,7 +148,8 @@ impl JudgedRun {
         let network = if is_proved && seed % 2 == 1 { harsh } else { task.bounds.lossy() };
         let network = repeating_less(network);
         let rng = &mut Rng::new(seed.into());
-        let (choices, run, is_complete) = random_run(task, network, length_max, rng)?;
+        let RandomRun { choices, run, is_complete, has_ended } =
+            random_run(task, network, length_max, rng)?;
         // One run cannot show that no continuation fulfils a property.
         let is_complete =
             is_complete && task.bounds.keeping == Keeping::Always && task.cuts_runs().is_none();
@@ -109,7 +158,7 @@ impl JudgedRun {
         let judgement = judge.judge_measured(&run, &claims);
         let work = judgement.work + choices.len() as u64 * CHOICE_WORK;
         let verdicts = judged.zip(judgement.verdicts).collect();
-        Ok(Self { network, choices, is_complete, verdicts, work })
+        Ok(Self { network, choices, is_complete, has_ended, verdicts, work })
     }
 
     /// Corrects the findings by its verdicts, up to the first confirmed violation.
@@ -169,21 +218,35 @@ fn is_safety(judgement: &Judgement) -> bool {
     judgement.environment != Environment::CompleteRuns && judgement.status < Status::Covered
 }
 
-/// Random choices of the environment, their run, and whether it is complete: no message is in
-/// flight, and no fair action can happen.
+/// Whether a choice is a step that needs no failure and no lie.
+fn is_regular(choice: &Choice<Message>) -> bool {
+    match choice {
+        Choice::Boot(_) | Choice::Act(..) => true,
+        Choice::Deliver(flight) => flight.turn != DeliveryConstraint::Again,
+        Choice::Offer(_)
+        | Choice::Duplicate(_)
+        | Choice::Lose(_)
+        | Choice::Crash(_)
+        | Choice::Lie(_) => false,
+    }
+}
+
+/// Makes a run with random choices of the environment.
 pub(crate) fn random_run(
     task: &Task<'_>,
     network: Network,
     length_max: usize,
     rng: &mut Rng,
-) -> Outcome<(Vec<Choice<Message>>, Run, bool)> {
+) -> Outcome<RandomRun> {
     let lies = task.some_lies(LIES, rng);
     let setup = Setup { lies: lies.as_ref(), ..task.setup(network) };
     let mut simulation = GuidedSimulation::new(&setup, &[])?;
     let mut choices = Vec::new();
+    let mut has_ended = false;
     let is_complete = loop {
         let mut possible = simulation.choices();
         possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
+        has_ended |= !possible.iter().any(is_regular);
         let may_end = possible.is_empty() || rng.below(2) == 0;
         let is_complete = may_end && !possible.iter().any(|choice| task.is_due(choice));
         if is_complete || choices.len() == length_max {
@@ -194,5 +257,5 @@ pub(crate) fn random_run(
         choices.push(choice);
     };
     let run = task.run(&simulation.trace())?;
-    Ok((choices, run, is_complete))
+    Ok(RandomRun { choices, run, is_complete, has_ended })
 }

@@ -10,6 +10,7 @@ use evc_reference::{Claim, Verdict};
 use evc_search::Choice;
 
 use super::corpus::Corpus;
+use super::guide::Extent;
 use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
 use super::refutation::Refutation;
@@ -86,13 +87,19 @@ impl Block {
         let mut candidates = [Vec::new(), Vec::new()];
         for number in numbers.take_while(|_| is_wanted()) {
             let seed = mixing.seed.wrapping_add(number.wrapping_mul(mixing.seed_gap));
-            let learns = has_first_program && number >= mixing.first_learning_run();
+            let extent = task.advice.map(|_| Extent::of_run(number));
+            let learns =
+                has_first_program && extent.is_none() && number >= mixing.first_learning_run();
+            let without_corpus = || extent.map_or(RunKind::Independent(None), RunKind::Guided);
             let is_resumed = learns && worker.resumes(number);
-            let mut origin = if is_resumed { Origin::Corpus } else { Origin::Seed(seed) };
+            // A guided run also depends on its number, so only its series repeats it.
+            let own_origin = if extent.is_some() { Origin::Corpus } else { Origin::Seed(seed) };
+            let mut origin = if is_resumed { Origin::Corpus } else { own_origin };
             let known = block.corpus.len();
             let kind = match origin {
+                _ if !learns => without_corpus(),
                 Origin::Corpus => RunKind::Resumed(&mut block.corpus),
-                Origin::Seed(_) => RunKind::Independent(learns.then_some(&mut block.corpus)),
+                Origin::Seed(_) => RunKind::Independent(Some(&mut block.corpus)),
             };
             if learns {
                 worker.monitors.ration(block.counts.steps);
@@ -115,8 +122,8 @@ impl Block {
                     }
                     None => panic!("the simulator replays each fault of a walk"),
                 }
-                origin = Origin::Seed(seed);
-                run = worker.run(seed, headers, RunKind::Independent(None));
+                origin = own_origin;
+                run = worker.run(seed, headers, without_corpus());
             }
             block.count(&worker, instrumented, &run);
             if learns && task.lemmas.is_some() {

@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use evc_deployment::advice::Followed;
 use evc_interp::Message;
 use evc_liars::Liars;
 use evc_reference::Claim;
@@ -13,6 +14,7 @@ use evc_search::{Choice, Coverage, Lies, Limit};
 
 use super::block::{Block, Judged};
 use super::corpus::Corpus;
+use super::guide::advised_lies;
 use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
 use super::triage::Finding;
@@ -57,6 +59,8 @@ pub(super) struct Series {
     headers: Headers,
     /// The messages of the pilot runs, if there are liars.
     heard: BTreeSet<Msg>,
+    /// The steps of the advice that are possible, if there is advice.
+    followed: Option<Followed>,
     mixing: Mixing,
     /// The number of the next run.
     next: u64,
@@ -109,10 +113,12 @@ impl Series {
         }
         let mixing = task.bounds.mixing;
         let sum = Block::default();
+        let followed = worker.guide.take().map(|guide| guide.followed);
         Ok(Self {
             instrumented,
             headers,
             heard,
+            followed,
             mixing,
             next: 0,
             ahead: VecDeque::new(),
@@ -254,6 +260,7 @@ impl Series {
     /// Adds the results to the findings of other searches.
     pub(super) fn report(self, findings: &mut Findings) {
         findings.is_resumed = self.origin == Some(Origin::Corpus);
+        findings.followed = self.followed;
         findings.lemma_runs = self.sum.lemma_runs;
         findings.false_lemma = self.false_lemma.filter(|_| findings.found.is_none());
         findings.record_mixed(self.sum.counts, self.found, self.stall);
@@ -286,7 +293,7 @@ pub(crate) fn without_search(
         let Some(liars) = &mut liars else { break };
         liars.hear(&series.heard)?;
         liars.try_more();
-        task.bounds.lies = Some(liars.lies());
+        task.bounds.lies = Some(liars.lies_with(&advised_lies(task)));
         series = Series::new(task, claims)?;
     }
     let mut findings = Findings::new(claims);

@@ -12,6 +12,7 @@ use evc_search::{Choice, Keeping, System};
 
 use super::calm::{Calm, Latency};
 use super::corpus::Corpus;
+use super::guide::{Extent, Guide};
 use super::instrumented::{Instrumented, network};
 use super::monitors::{Monitor, Monitors};
 use super::patience::is_patient;
@@ -38,6 +39,8 @@ pub(super) enum RunKind<'a> {
     Independent(Option<&'a mut Corpus>),
     /// It begins with a prefix from a corpus, which also learns from it.
     Resumed(&'a mut Corpus),
+    /// It begins with this part of the guide.
+    Guided(Extent),
 }
 
 /// A run that has ended.
@@ -62,6 +65,8 @@ pub(super) struct Worker<'a> {
     /// The branches of its program, if it has a program of its own.
     branches: Option<Branches>,
     pub(super) monitors: Monitors,
+    /// The run that follows the advice of the task, if there is advice.
+    pub(super) guide: Option<Guide>,
     schema: Messages,
     /// The headers of the fair actions.
     fair: BTreeSet<Header>,
@@ -106,12 +111,14 @@ impl<'a> Worker<'a> {
             && bounds.depth_max.is_none()
             && task.cuts_runs().is_none();
         let fair = fairness::actions(&reference);
+        let guide = task.advice.map(|advice| Guide::new(task, advice, &system, &monitors));
         Ok(Self {
             task,
             system,
             filter,
             branches,
             monitors,
+            guide,
             schema,
             fair,
             has_calm_runs,
@@ -153,11 +160,19 @@ impl<'a> Worker<'a> {
         } else {
             Mode::Usual
         };
+        let mut stopped = Vec::new();
         let (met, prefix, corpus): (_, Option<Vec<Operation>>, _) = match kind {
             RunKind::Pilot(met) => (Some(met), None, None),
             RunKind::Independent(corpus) => (None, None, corpus),
             RunKind::Resumed(corpus) => {
                 (None, corpus.prefixes(mode).choose(rng).map(Vec::from), Some(corpus))
+            }
+            RunKind::Guided(extent) => {
+                let guide = self.guide.as_ref().expect("only advice makes guided runs");
+                if is_calm && extent == Extent::Whole {
+                    stopped.clone_from(&guide.stopped);
+                }
+                (None, Some(guide.prefix(extent, bounds.depth_max, rng)), None)
             }
         };
         let draw = if prefix.is_some() { Policy::resuming } else { Policy::draw };
@@ -177,6 +192,7 @@ impl<'a> Worker<'a> {
         let first_phase = |runner: &mut Runner<'_>| {
             if let Some(prefix) = prefix {
                 runner.resume(&prefix, any(&RECENT_OPERATIONS, rng), is_calm)?;
+                runner.stopped = stopped;
             }
             if corpus.is_some() {
                 runner.extract_features(branches, mode);

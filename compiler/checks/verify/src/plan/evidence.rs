@@ -27,6 +27,13 @@ pub(crate) enum Evidence {
     Unknown(Refused),
 }
 
+impl Evidence {
+    /// Whether the search has looked for violations of the claim.
+    pub(crate) fn is_searched(&self) -> bool {
+        !matches!(self, Self::NeedsCompleteRuns | Self::Unknown(_))
+    }
+}
+
 /// Whether a claim applies to some run. Otherwise it is vacuous.
 pub(crate) enum Applies {
     Never,

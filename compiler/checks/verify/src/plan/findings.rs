@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use evc_claims::{Refused, Samples};
+use evc_deployment::advice::Followed;
 use evc_hir::MessageId;
 use evc_interp::Message;
 use evc_liars::{Gap, Lying};
@@ -15,6 +16,7 @@ use evc_search::{Coverage, Lies, Limit};
 use crate::confirm::confirmation::Confirmed;
 use crate::confirm::counterexample::{Found, MERGED, Stall};
 use crate::confirm::lockstep::Miscompilation;
+use crate::confirm::random_runs::Ends;
 use crate::mixed::lemmas::FalseLemma;
 use crate::monitor::Application;
 use crate::plan::evidence::{Applies, Evidence};
@@ -210,6 +212,10 @@ pub struct Findings {
     pub stall: Option<Stall>,
     /// The mixed run, if the settings ask for a single one.
     pub single_run: Option<SingleRun>,
+    /// The steps of the trace that mixed runs have taken as advice, if there is one.
+    pub followed: Option<Followed>,
+    /// The random runs that end, if some were made, and all claims are safety claims that hold.
+    pub ends: Option<Ends>,
     /// The limit that made a search incomplete, if any.
     pub(crate) limit: FirstLimit,
     /// The parts that grow in long runs, if the system was too large for the limits: a sentence for
@@ -486,6 +492,11 @@ impl Findings {
     /// the first one.
     pub fn limits(&self) -> impl Iterator<Item = Limit> {
         self.limit.with_later()
+    }
+
+    /// Returns the claims of the search that has reached the first limit.
+    pub fn claims_at_limit(&self) -> &[Claim] {
+        self.limit.claims()
     }
 
     /// The overall result: no stronger than the verdict on the weakest claim.

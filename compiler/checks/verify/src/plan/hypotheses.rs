@@ -69,7 +69,7 @@ fn find_run(task: &Task<'_>, claim: Claim) -> Outcome<bool> {
         } else {
             seed / 16 + 1
         };
-        let (_, run, _) = random_run(task, network, length_max as usize, rng)?;
+        let run = random_run(task, network, length_max as usize, rng)?.run;
         let judgement = task.reference.judge_measured(&run, &[claim]);
         work += judgement.work;
         // The judge asks for the end of a run only if the hypotheses are true so far.

@@ -70,6 +70,11 @@ impl Instances {
         self.instances.iter().map(|instance| instance.claim).collect()
     }
 
+    /// The claim of the text that a claim of a round stands for.
+    pub(crate) fn claim_of_text(&self, claim: Claim) -> Claim {
+        self.instance(claim).of
+    }
+
     /// The values that are tried for each general claim, given the values in `occurring`.
     fn candidates(
         &self,

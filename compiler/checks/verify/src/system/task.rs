@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use evc_base::Diagnostic;
 use evc_claims::{GlobalInvariant, Observed, Refused};
+use evc_deployment::advice::Advice;
 use evc_deployment::{Deployment, DeploymentError, MessageFilter};
 use evc_hir::{Expr, ExprKind, Fairness, Hir, Refinement, Selection};
 use evc_interp::{Message, Program};
@@ -49,6 +50,8 @@ pub struct Engines<'a> {
     pub unhandled: Unhandled,
     /// The lemmas that mixed runs check, if any.
     pub lemmas: Option<&'a dyn Lemmas>,
+    /// The trace that mixed runs without another search follow, if any.
+    pub advice: Option<&'a Advice>,
 }
 
 /// The verification of a deployment.
@@ -60,6 +63,7 @@ pub(crate) struct Task<'a> {
     pub(crate) plain: Program,
     pub(crate) supervisor: &'a dyn Supervisor,
     pub(crate) lemmas: Option<&'a dyn Lemmas>,
+    pub(crate) advice: Option<&'a Advice>,
     generated: Option<&'a Remote>,
     unhandled: Unhandled,
     pub(crate) upgrade: Option<&'a Arc<Upgrade>>,
@@ -123,6 +127,7 @@ impl<'a> Task<'a> {
             bounds: bounds.clone(),
             supervisor: engines.supervisor,
             lemmas: engines.lemmas,
+            advice: engines.advice,
             generated: engines.generated,
             unhandled: engines.unhandled,
             upgrade: upgrade.as_ref(),

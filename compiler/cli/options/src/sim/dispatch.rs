@@ -31,7 +31,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     arguments.check_compatible()?;
     let specification = arguments.overrides.apply(load(&specification, frontend)?)?;
     let others = [&configuration].into_iter().chain(&arguments.network).chain(&arguments.replay);
-    let inputs = inputs(specification.analysis(), others);
+    let inputs = inputs(specification.analysis(), others.chain(&arguments.follow));
     if let Some(program) = frontend.program() {
         let outputs: Vec<_> = arguments.trace.iter().chain(&arguments.chart).collect();
         program.protect(&inputs, &outputs)?;
@@ -47,6 +47,12 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         if arguments.interactive {
             return command.show(&program.play(deployment, settings, &inputs)?);
         }
+    }
+    if !arguments.follow.is_empty() {
+        let report = sim::follow(deployment, settings, &arguments.follow, frontend)?;
+        // The JSON of a run is a trace, which has no place for this line.
+        report.followed_line().iter().filter(|_| arguments.json).for_each(|it| frontend.note(it));
+        return command.show(&report);
     }
     let share = arguments.runs.map(|runs| arguments.part.map_or(0..runs, |part| part.share(runs)));
     match (arguments.mixed(), share) {

@@ -57,6 +57,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
                 inputs(specification.analysis(), pairs.iter().map(|pair| &pair.configuration));
             inputs.extend(pairs.iter().map(|pair| PathBuf::from(&pair.specification)));
             inputs.extend(arguments.from.iter().map(PathBuf::from));
+            inputs.extend(arguments.follow.iter().cloned());
             program.protect(&inputs, &arguments.outputs())?;
         }
         let deployment = &configure(&specification, configuration, frontend)?;
@@ -66,7 +67,9 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         let unsearched: Vec<String> = unsearched.map(|path| path.display().to_string()).collect();
         command.writes_runs = results.worst() != Answer::No;
         let mut scenarios = Vec::new();
-        let reason_to_skip = if !selection.has_expectations {
+        let reason_to_skip = if !arguments.follow.is_empty() {
+            "scenarios do not run with `--follow`"
+        } else if !selection.has_expectations {
             "scenarios do not run with `--part`, `--reach` or `--agree`"
         } else if runs_scenarios {
             scenarios = selection.scenarios(deployment, settings);
@@ -193,7 +196,10 @@ impl<F: Frontend> Command<'_, F> {
     ) -> Result<Answer> {
         let Self { arguments, frontend, .. } = *self;
         let show = |case: &Case| self.show(case);
-        let mut report = verify::verify_selected(deployment, settings, selection, host, show)?;
+        let mut report = match &arguments.follow[..] {
+            [] => verify::verify_selected(deployment, settings, selection, host, show)?,
+            trace => verify::follow(deployment, settings, selection, trace, host, show)?,
+        };
         report.leave_out(&self.above_verdict);
         let ending = report.ending(&frontend.style());
         report.leave_out(&self.above_summary);
@@ -205,7 +211,10 @@ impl<F: Frontend> Command<'_, F> {
         self.explore(report.last())?;
         if let (Some(part), Some(program)) = (arguments.part, frontend.program()) {
             let origin = Origin { deployment, arguments: program.arguments(), network: None };
-            let texts = report.further_texts(&frontend.files())?;
+            let mut texts = report.further_texts(&frontend.files())?;
+            for path in &arguments.follow {
+                texts.push(frontend.files().text(path)?);
+            }
             frontend.print(&if report.last().scope.bounds.mixing.is_alone() {
                 part.line_with_texts(origin, &texts, &MixedTally::of(&report, report.answer()))
             } else {

@@ -67,14 +67,15 @@ fn check_left_out(reports: &[Json], text: &str) {
     assert_eq!(of_text, of_json);
 }
 
-/// The reports of `evc verify` without the reasons of their verdicts. Random runs may find a reason
-/// that the search does not know.
+/// The reports of `evc verify` without what random runs add: the number of those that end, and the
+/// reasons of the verdicts. Random runs may find a reason that the search does not know.
 pub fn verdicts(lines: &str) -> Vec<Json> {
     let mut reports = parse(lines);
     for report in &mut reports {
         cut_reasons(report);
         for search in list_mut(report, "searches") {
             cut_reasons(search);
+            search.as_object_mut().expect("a search is an object").remove("ends");
             for claim in list_mut(search, "claims") {
                 claim.as_object_mut().expect("a claim is an object").remove("reason");
             }

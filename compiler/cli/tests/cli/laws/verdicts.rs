@@ -29,6 +29,7 @@ mod case;
 mod contexts;
 mod deadlines;
 mod fairness;
+mod following;
 mod input;
 pub mod interruption;
 mod invariants;
@@ -93,6 +94,7 @@ const DEADLINES: Comparison =
 const RELATIONS_OF_DEADLINES: Comparison =
     Comparison { generate: deadlines::protocol, ..RELATIONS };
 const UNREACHED: Comparison = Comparison { generate: protocol, compare: unreached::check };
+const FOLLOWING: Comparison = Comparison { generate: with_failures, compare: following::check };
 const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::truths };
 
 /// A protocol with repeated messages, or with interchangeable replicas.
@@ -113,6 +115,11 @@ fn about_states(rng: &mut Rng) -> Protocol {
     }
     evc_random::add_global_invariants(&mut protocol, rng);
     protocol
+}
+
+/// A protocol with the failures and liars of its options, and perhaps with volatile state.
+fn with_failures(rng: &mut Rng) -> Protocol {
+    if rng.below(4) == 0 { evc_random::restarting(rng) } else { protocol(rng) }
 }
 
 /// A protocol with lemmas, or with the proof of a refinement.
@@ -206,6 +213,7 @@ mod first_seed {
     tests! {
         deadlines: DEADLINES,
         fairness: FAIRNESS,
+        following: FOLLOWING,
         invariants: INVARIANTS,
         laws: FIRST_LAW,
         monitors: MONITORS,
@@ -281,6 +289,17 @@ fn the_laws_of_restarts_hold() {
         assert!(tally.verdicts.contains_key(&word), "{word}: {tally:?}");
     }
     assert!(tally.verdicts.contains_key(restarts::ANY_NUMBER), "{tally:?}");
+}
+
+#[test]
+#[ignore = "slow"]
+fn following_an_unchanged_text_is_a_replay() {
+    let tally = compare(0..2 * PROTOCOLS, "following", FOLLOWING);
+    assert_eq!(tally.differences, 0, "see above");
+    let found = [following::FOUND_AGAIN, following::FOUND_AGAIN_WITH_LIE];
+    for word in following::KINDS.into_iter().chain(found) {
+        assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");
+    }
 }
 
 #[test]
@@ -576,6 +595,12 @@ fn arguments_for_long() {
 #[ignore = "campaign"]
 fn unreached_for_long() {
     compare_for_long("unreached-for-long", UNREACHED);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn following_for_long() {
+    compare_for_long("following-for-long", FOLLOWING);
 }
 
 #[test]

@@ -280,11 +280,17 @@ fn parts_are_not_joined_after_an_edit_of_anything_that_they_read() {
         (client, format!("{client}at = 5\n")),
         ("", "at = 5\n".to_owned()),
         ("", "[environment]\ndup = 1\n".to_owned()),
+        ("[verify]\n", "[verify]\nclaims = ['grows']\n".to_owned()),
         ("[verify]\n", "[verify]\n[verify.expect]\ngrows = 'no violation found'\n".to_owned()),
     ] {
         assert!(!is_joined_after(search, "r.toml", &with(before), &with(&after)), "{after}");
     }
     assert!(!is_joined_after(mixed, "it's/r.proof", "", "let lemma = true ;;"));
+    let trace =
+        |steps| project.run(&format!("sim FILES --steps {steps} --no-claims --json"), "").out;
+    let following = &format!("{mixed} --follow t.jsonl");
+    assert!(!is_joined_after(following, "t.jsonl", &trace(1), &trace(2)));
+    assert!(is_joined_after(following, "t.jsonl", &trace(2), &trace(2)));
     assert!(is_joined_after(search, "r.toml", CONFIG, &format!("# A comment.\n{CONFIG}")));
 }
 

@@ -49,6 +49,9 @@ impl Configuration {
             };
             lines.push(format!("forget {name} by {}", function.text.as_str()));
         }
+        let mut claims: Vec<&str> = suite.claims.iter().map(|claim| &*claim.text).collect();
+        claims.sort_unstable();
+        lines.extend(claims.iter().map(|claim| format!("claim {claim}")));
         // A part of a search runs no scenario.
         for expectation in suite.expectations.iter().flatten() {
             lines.push(format!(

@@ -9,6 +9,7 @@ use evc_random::protocol;
 use evc_runtime::rng::Rng;
 
 use super::case::Case;
+use super::following;
 use super::input::Input;
 use super::relations::draw;
 use super::witnesses::PLAIN;
@@ -35,12 +36,13 @@ fn each_option_is_drawn_or_has_a_reason() {
     let mut drawn = BTreeSet::new();
     for seed in 0..PROTOCOLS {
         let input = Input::new(protocol(&mut Rng::new(seed)));
-        let words = |input, more| Case::new(input, seed, Path::new("")).words(more);
+        let words = |input, more: &[&str]| Case::new(input, seed, Path::new("")).words(more);
         for (_, instance) in draw(&input, seed) {
             drawn.extend(
                 [instance.first, instance.second].into_iter().flat_map(|it| words(it, &[])),
             );
         }
+        drawn.extend(words(input.clone(), &following::options("trace.jsonl")));
         drawn.extend(words(input, PLAIN));
     }
     let line = Line::command();
