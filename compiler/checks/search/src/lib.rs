@@ -137,6 +137,7 @@ pub use reduce::late::{LateBudget, LateReductions, LateRules};
 pub use reduce::precedence::always_preceded;
 pub use reduce::reachability::{GivenUp, LocalReachability};
 pub use reduce::saturation::obstacle_to_saturation;
+pub use reduce::symmetry::share::SymmetryShare;
 pub use reduce::symmetry::{Obstacle, Symmetry};
 pub use report::{
     Counterexample, Coverage, Limit, Progress, Report, Unrepeatable, Verdict, Violation,

@@ -161,6 +161,8 @@ evc_tests::test_each! {
     strong_fairness,
     suites,
     symmetry_delays,
+    #[ignore = "slow"]
+    symmetry_groups,
     timed_delays,
     unfair_actions,
     unfinished_runs,
@@ -172,6 +174,7 @@ evc_tests::test_each! {
     upgraded_states,
     upgrades,
     upgrades_combined,
+    vacant_nodes,
     vacuity,
     #[ignore = "slow"]
     vacuity_with_reductions,

@@ -13,7 +13,6 @@ use crate::property::Invariant;
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::late::LateReductions;
-use crate::reduce::saturation::Pruning;
 use crate::reduce::symmetry::Symmetry;
 use crate::reduce::transactions::Transactions;
 use crate::report::{Coverage, Limit, Progress, Report, Unrepeatable, Violation};
@@ -169,6 +168,8 @@ pub(super) struct Search<'a, P: Process> {
     observer: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
     symmetry: Option<&'a mut Symmetry<P>>,
+    /// The symmetry while none of its groups pays.
+    unused_symmetry: Option<&'a mut Symmetry<P>>,
     late: Option<&'a mut LateReductions>,
     /// The searches that were discarded because a late reduction had to be corrected.
     discarded: Discarded,
@@ -219,6 +220,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             observer,
             ample: None,
             symmetry: None,
+            unused_symmetry: None,
             late: None,
             discarded: Discarded::default(),
             witness_search: None,
@@ -264,6 +266,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
         self.enable_late_reductions();
         self.ample.iter_mut().for_each(|ample| ample.begin());
+        // A partial-order reduction takes such boots at once, so it needs their transitions.
+        if self.ample.is_none() {
+            self.cache.postpone_vacant_boots();
+        }
         if let Some(symmetry) = symmetry {
             self.enable_symmetry(symmetry);
         }
@@ -274,6 +280,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn begin_witness_search(&mut self, goal: Goal) {
         self.ample = None;
         self.symmetry = None;
+        self.unused_symmetry = None;
         self.witness_search = Some(WitnessSearch::new(goal, self.observer.rules()));
         self.begin_again();
     }
@@ -300,6 +307,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 return self.stop_at_depth(max);
             }
             while self.done < self.level.len() {
+                self.regroup()?;
                 self.make_room()?;
                 self.watch(depth)?;
                 self.explore(depth)?;
@@ -364,7 +372,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn other_work(&self) -> u64 {
         // Each process handles each lie.
         let lies = if self.cache.has_lies() { self.cache.step_count() as u64 } else { 0 };
-        self.observer.work() + self.discarded.work + self.work_for_components() + lies
+        let components = self.work_for_components();
+        self.observer.work() + self.discarded.work + components + self.images_work() + lies
     }
 
     /// Reports the progress within a batch that has become costly.
@@ -375,6 +384,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
         self.last_progress.states = self.visited.len();
         self.last_progress.observer_work = work;
+        self.last_progress.memory_bytes = self.visited.bytes() + self.other_bytes();
         (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
     }
 
@@ -530,11 +540,11 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.is_pruned |= !successor_batch.reduced.is_empty();
             successor_batch.reduced.iter().for_each(|id| self.visited.reduce(*id));
         }
-        let prunings = self.successor_batches.iter().map(|batch| batch.pruning);
-        let pruning = prunings.fold(Pruning::Nothing, Pruning::max);
-        self.is_pruned |= pruning != Pruning::Nothing;
+        let is_saturated = self.successor_batches.iter().any(|batch| batch.is_saturated);
+        self.is_pruned |= is_saturated;
         let states = self.visited.len();
-        let begins_again = self.late.as_mut().is_some_and(|it| it.record_batch(pruning, states));
+        let begins_again =
+            self.late.as_mut().is_some_and(|it| it.record_batch(is_saturated, states));
         match self.successor_batches.iter().find_map(|batch| batch.bad_step.clone()) {
             Some((at, event, violation)) => {
                 ControlFlow::Break(End::Violated { violation, at, last: Some(event) })
@@ -617,11 +627,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn other_bytes(&self) -> u64 {
         let successor_batches: u64 = self.successor_batches.iter().map(SuccessorBatch::bytes).sum();
         let level = self.level.len() * size_of::<StateId>();
-        let orbits = self.symmetry.as_ref().map_or(0, |symmetry| symmetry.orbits.bytes());
         let transactions = self.transactions.as_ref().map_or(0, Transactions::bytes);
         successor_batches
             + level as u64
-            + orbits
+            + self.images_bytes()
             + self.legitimacy.bytes()
             + transactions
             + self.collapsed.bytes()

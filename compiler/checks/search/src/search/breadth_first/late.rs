@@ -21,11 +21,15 @@ use crate::space::steps::idle::Drops;
 /// in bursts, and each burst would cost another beginning.
 const GROWTH_AFTER_WRONG_DROP: u64 = 3;
 
+/// The number of further messages in flight to one node above which they count as piling up.
+const PILED_MESSAGES_MAX: usize = 256;
+
 /// The sums over the searches that were discarded.
 #[derive(Default)]
 pub(super) struct Discarded {
     pub(super) states: u64,
     pub(super) work: u64,
+    pub(super) transitions: u64,
     /// The number of states that they have explored.
     explored: u64,
     /// The number of states at which the present search is discarded too, if it has dropped a
@@ -78,6 +82,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         self.discarded.states += self.visited.len();
         self.discarded.work += self.visited.len();
         self.discarded.work += self.transactions.as_ref().map_or(0, Transactions::work);
+        self.discarded.transitions += self.coverage.transitions;
         self.discarded.explored = self.explored;
         self.discarded.next_at = None;
         let mut row = self.visited.row(self.first)[..self.collapsed.width()].to_vec();
@@ -91,6 +96,8 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         }
         self.visited = Visited::new(row.len(), mark_words);
         self.bounds = ([0; SHARDS], [0; SHARDS]);
+        self.level.clear();
+        self.done = 0;
         self.size = FIRST;
         self.coverage = Coverage::default();
         self.enable_late_reductions();
@@ -124,6 +131,12 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             && transactions.are_outdated(self.observer.rules())
         {
             late.record_corrected_transactions();
+            return ControlFlow::Break(End::Corrected);
+        }
+        if self.late_rules().saturation
+            && self.collapsed.growth_of_components() > PILED_MESSAGES_MAX
+        {
+            self.late.as_mut().expect("saturation is a late reduction").give_up_all();
             return ControlFlow::Break(End::Corrected);
         }
         // With liars, a search in single steps has already shown itself too large.
