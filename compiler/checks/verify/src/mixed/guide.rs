@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use evc_deployment::advice::{self, Advice, Content, Followed, RecordedMessage, StepKind};
+use evc_deployment::advice::{
+    self, Advice, AdvisedStep, Content, Followed, RecordedMessage, StepKind,
+};
 use evc_interp::{Message, Messages};
 use evc_runtime::rng::Rng;
 use evc_runtime::trace::Posted;
@@ -51,10 +53,13 @@ impl Guide {
             monitors,
             schema: task.plain.schema(),
             operations: Vec::new(),
+            later: &advice.steps,
             down: BTreeMap::new(),
         };
         let mut followed = Followed::new(advice);
-        advice.steps.iter().for_each(|step| followed.count(follower.take(&step.kind).is_some()));
+        while let Some(step) = follower.later.split_off_first() {
+            followed.count(follower.take(&step.kind).is_some());
+        }
         let stops = &task.bounds.stops;
         let stopped = follower.down.keys().filter(|node| stops.includes(**node));
         let stopped = stopped.filter_map(|node| follower.walk.node(*node));
@@ -107,6 +112,8 @@ struct Follower<'a> {
     monitors: &'a Monitors,
     schema: Messages,
     operations: Vec<Operation>,
+    /// The steps of the advice after the current one.
+    later: &'a [AdvisedStep],
     /// The nodes that are down in the trace, each with the messages that have reached it since.
     /// These are lost if the node recovers, because a restart of a walk takes no time.
     down: BTreeMap<Loc, Vec<&'a RecordedMessage>>,
@@ -230,7 +237,7 @@ impl<'a> Follower<'a> {
         recorded: &RecordedMessage,
         is_possible: impl Fn(usize) -> bool,
     ) -> Option<usize> {
-        let content = recorded.content.as_ref()?;
+        let Some(content) = &recorded.content else { return self.find_unneeded(recorded.to) };
         let to = self.walk.node(recorded.to)?;
         let from = match recorded.from {
             Some(sender) => Some(self.walk.node(sender)?),
@@ -248,6 +255,29 @@ impl<'a> Follower<'a> {
             }
         }
         oldest
+    }
+
+    /// The index of a first message to a node that no later step delivers. A trace does not record
+    /// the content of such a message.
+    fn find_unneeded(&self, to: Loc) -> Option<usize> {
+        let is_first = |job: &Pending<Message, Copies>| {
+            job.from.is_none()
+                && job.flight().is_some_and(|it| it.to == to && !it.turn.is_request())
+        };
+        let pending = self.walk.pending();
+        pending.iter().position(|job| {
+            let Some(msg) = job.msg().filter(|_| is_first(job)) else { return false };
+            let is_equal = |content: &Content| {
+                content.header == *self.schema.header(msg)
+                    && content.is_equal(&msg.body, msg.authentic)
+            };
+            let delivers = |step: &&AdvisedStep| {
+                let StepKind::Deliver(it) = &step.kind else { return false };
+                it.from.is_none() && it.to == to && it.content.as_ref().is_some_and(is_equal)
+            };
+            let equal = pending.iter().filter(|other| is_first(other) && other.msg() == Some(msg));
+            equal.count() > self.later.iter().filter(delivers).count()
+        })
     }
 
     fn make(&mut self, transition: Transition) -> Option<()> {

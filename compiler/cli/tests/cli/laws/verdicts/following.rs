@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use evc_api::verify::{self, Report};
 use evc_api::{Deployment, Disk, Plain, Specification, Trace, sim};
 use evc_options::verify::Arguments;
+use evc_reference::{Run, Verdict};
 use evc_runtime::rng::Rng;
 use evc_verify::{Conclusion, End};
 
@@ -46,7 +47,11 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
     for claim in &verification.claims {
         let Some(found) = verification.search(&[*claim])?.found else { continue };
         words.extend(compare_with_replay(case, deployment, &found.trace)?);
-        if found.end != End::Any || found.claim.is_none() {
+        // Mixed runs judge a safety claim on runs that may go on.
+        let nodes = verification.scope.deployment.config.internal();
+        let prefix = Run::of(&found.trace).expect("it was simulated").among(nodes).with_cut(true);
+        let verdicts = verification.reference.judge(&prefix, &[*claim]);
+        if found.end != End::Any || !matches!(verdicts[..], [Verdict::Violated(_)]) {
             continue;
         }
         let name = verification.reference.name(*claim);
