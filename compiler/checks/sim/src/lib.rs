@@ -1,15 +1,15 @@
 //! Single runs of a deployment, with failures and liars, and the verdicts on them.
 //!
 //! The scheduler is that of [`evc_runtime::sim`]. This crate chooses what happens around it: a seed
-//! draws requests, failures and lies, a trace is replayed or followed, or an [attacker](attack) orders the
-//! deliveries. It does no I/O and has no clock: the caller reads the files, and provides the
-//! [`Resources`].
+//! draws requests, failures and lies, a trace is replayed or followed, or an [attacker](attack)
+//! orders the deliveries. It does no I/O and has no clock: the caller reads the files, and provides
+//! the [`Resources`].
 //!
 //! Reading order: [`Settings`] describe a run. `environment` combines them with a [`network`] file,
 //! `injection` draws what the configuration allows, and `adversary` plays the liars, unless the
 //! caller does (`chosen_lies`). A `follower` takes the steps of a trace that are still possible.
-//! `simulation` steps the processes of any `engine`, while `recording`
-//! keeps the steps. `verdicts` judges the claims on a run, and `survey` does so for many `seeds`.
+//! `simulation` steps the processes of any `engine`, while `recording` keeps the steps.
+//! `verdicts` judges the claims on a run, and `survey` does so for many `seeds`.
 
 mod adversary;
 pub mod attack;

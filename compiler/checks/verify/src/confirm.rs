@@ -5,6 +5,7 @@ pub(crate) mod built;
 pub(crate) mod confirmation;
 pub(crate) mod counterexample;
 pub(crate) mod cover;
+pub(crate) mod ends;
 pub(crate) mod history;
 pub(crate) mod lockstep;
 pub(crate) mod random_runs;

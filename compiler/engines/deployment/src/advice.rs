@@ -1,7 +1,7 @@
 //! A trace as advice: its steps in terms that keep their meaning if the specification changes.
 //!
-//! A replay names each message by its number, and one further send changes all later numbers. Advice
-//! names a message by its sender, its receiver, its header and its body.
+//! A replay names each message by its number, and one further send changes all later numbers.
+//! Advice names a message by its sender, its receiver, its header and its body.
 
 use std::collections::{BTreeMap, BTreeSet};
 

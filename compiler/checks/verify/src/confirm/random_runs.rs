@@ -14,10 +14,11 @@ use evc_interp::Message;
 use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::rng::Rng;
-use evc_search::{Choice, DeliveryConstraint, Keeping, Network};
+use evc_search::{Choice, Keeping, Network};
 
 use crate::budget::{EXPRESSIONS_FOR_STATE, RANDOM_RUNS};
 use crate::confirm::counterexample::{End, Suspect};
+use crate::confirm::ends::{Ends, is_end};
 use crate::confirm::replay::GuidedSimulation;
 use crate::error::Outcome;
 use crate::parallel;
@@ -50,24 +51,13 @@ const REPETITIONS: u32 = 2;
 /// The number of lies among which the liars of one run choose.
 const LIES: usize = 4;
 
-/// The number of random runs that come to a state in which nothing can happen: no node boots, no
-/// message or request can arrive, and no action is enabled. Failures and lies may still be possible.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Ends {
-    /// The number of all random runs.
-    pub runs: u64,
-    /// The number of those with such a state.
-    pub ended: u64,
-}
-
 /// A run with random choices of the environment.
 pub(crate) struct RandomRun {
     choices: Vec<Choice<Message>>,
     pub(crate) run: Run,
     /// Whether no message is in flight at its end, and no fair action can happen.
     is_complete: bool,
-    /// Whether it has a state in which [nothing can happen](Ends).
+    /// Whether it has a state in which nothing can happen.
     has_ended: bool,
 }
 
@@ -218,19 +208,6 @@ fn is_safety(judgement: &Judgement) -> bool {
     judgement.environment != Environment::CompleteRuns && judgement.status < Status::Covered
 }
 
-/// Whether a choice is a step that needs no failure and no lie.
-fn is_regular(choice: &Choice<Message>) -> bool {
-    match choice {
-        Choice::Boot(_) | Choice::Act(..) => true,
-        Choice::Deliver(flight) => flight.turn != DeliveryConstraint::Again,
-        Choice::Offer(_)
-        | Choice::Duplicate(_)
-        | Choice::Lose(_)
-        | Choice::Crash(_)
-        | Choice::Lie(_) => false,
-    }
-}
-
 /// Makes a run with random choices of the environment.
 pub(crate) fn random_run(
     task: &Task<'_>,
@@ -246,7 +223,7 @@ pub(crate) fn random_run(
     let is_complete = loop {
         let mut possible = simulation.choices();
         possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
-        has_ended |= !possible.iter().any(is_regular);
+        has_ended |= is_end(&possible);
         let may_end = possible.is_empty() || rng.below(2) == 0;
         let is_complete = may_end && !possible.iter().any(|choice| task.is_due(choice));
         if is_complete || choices.len() == length_max {

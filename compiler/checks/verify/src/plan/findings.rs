@@ -15,8 +15,8 @@ use evc_search::{Coverage, Lies, Limit};
 
 use crate::confirm::confirmation::Confirmed;
 use crate::confirm::counterexample::{Found, MERGED, Stall};
+use crate::confirm::ends::Ends;
 use crate::confirm::lockstep::Miscompilation;
-use crate::confirm::random_runs::Ends;
 use crate::mixed::lemmas::FalseLemma;
 use crate::monitor::Application;
 use crate::plan::evidence::{Applies, Evidence};

@@ -5,8 +5,9 @@ use std::path::PathBuf;
 
 use evc_api::verify::{self, Report};
 use evc_api::{Deployment, Disk, Plain, Specification, Trace, sim};
+use evc_claims::{Automaton, Reading};
 use evc_options::verify::Arguments;
-use evc_reference::{Run, Verdict};
+use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::rng::Rng;
 use evc_verify::{Conclusion, End};
 
@@ -54,6 +55,9 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
         if found.end != End::Any || !matches!(verdicts[..], [Verdict::Violated(_)]) {
             continue;
         }
+        if needs_other_order(&verification.reference, *claim) {
+            continue;
+        }
         let name = verification.reference.name(*claim);
         let path = case.path("trace.jsonl");
         let options = [&["--only", &name], &options(&path)[..]].concat();
@@ -71,6 +75,14 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
         words.push(if has_lie { FOUND_AGAIN_WITH_LIE } else { FOUND_AGAIN }.to_owned());
     }
     Ok(words)
+}
+
+/// Whether a monitor may miss a violation of a claim, because an event is earlier but no cause.
+fn needs_other_order(reference: &Reference, claim: Claim) -> bool {
+    !matches!(claim, Claim::Refinement(_))
+        && !reference.is_convergence(claim)
+        && Automaton::of_violation(reference, claim)
+            .is_ok_and(|automaton| automaton.form.reading != Reading::Complete)
 }
 
 /// The settings of a short run with random failures and liars.
