@@ -36,6 +36,13 @@ impl Deployment {
         self.configured
     }
 
+    /// The same deployment, whose configuration names no bound on states.
+    pub(crate) fn without_bound(&self) -> Self {
+        let mut unbounded = self.clone();
+        unbounded.configured.configuration.suite.bound = None;
+        unbounded
+    }
+
     /// A copy that a check may change.
     pub(crate) fn copy(&self) -> evc_deployment::Deployment {
         self.configured.clone()

@@ -12,6 +12,7 @@
 //! verdicts that a configuration expects. `steps` lists the steps of some nodes for `evc drive`.
 
 mod agreement;
+mod bound;
 mod case;
 mod comparison;
 mod covered;

@@ -1,4 +1,4 @@
-//! The list `claims` of `[verify]`, and the tables `[verify.expect]` and `[verify.scenarios]`,
+//! The keys `claims` and `bound` of `[verify]`, and the tables `[verify.expect]` and `[verify.scenarios]`,
 //! which make a test suite of a configuration.
 
 use crate::failures::Failures;
@@ -9,6 +9,8 @@ use crate::text::{Text, Word};
 pub struct Suite {
     /// The names in the list `claims`. If there are none, all claims are checked.
     pub claims: Vec<Word>,
+    /// The name of the condition that bounds the states of its searches, if there is one.
+    pub bound: Option<Word>,
     /// The table `[verify.expect]`, if there is one. The claims that it does not name have to hold.
     pub expectations: Option<Vec<Expectation>>,
     /// The tables below `[verify.scenarios]`, in the order of the file.

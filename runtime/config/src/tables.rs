@@ -170,7 +170,8 @@ impl Tables {
     fn verify(&mut self, table: &Table<'_>) {
         let limits = Limits::KEYS.map(|(key, _)| key);
         let tables = ["only", "forget", "expect", "scenarios"];
-        let keys = [&Failures::KEYS[..], &["delays", "byzantine", "claims"], &limits, &tables];
+        let keys =
+            [&Failures::KEYS[..], &["delays", "byzantine", "claims", "bound"], &limits, &tables];
         self.found.check_keys(table, "`[verify]`", &keys.concat());
         self.document.verify.is_there = true;
         self.document.verify.failures = self.failures(table);

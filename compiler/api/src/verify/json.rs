@@ -40,6 +40,9 @@ pub(crate) struct Search<'a> {
     /// The claims of the search that has reached that limit.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     claims_at_limit: Vec<String>,
+    /// The number of states outside the bound, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cut_states: Option<u64>,
     claims: Vec<Claim<'a>>,
     unreached: Option<unreached::Member<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -157,6 +160,7 @@ impl Case {
             depth: coverage.depth,
             claims_at_limit: if limit.is_some() { self.claims_at_limit() } else { Vec::new() },
             limit,
+            cut_states: self.findings.cut_states,
             claims: claims.map(|judgement| self.claim(judgement)).chain(lemma).collect(),
             unreached: self.unreached(),
             ends: self.ends(),

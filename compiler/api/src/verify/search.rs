@@ -29,13 +29,15 @@ pub fn verify(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> 
     verify_each(deployment, settings, host, |_| Ok(()))
 }
 
-/// Like [`verify`], also for the claims that the list of the configuration leaves out.
+/// Like [`verify`], for other commands: it ignores `claims` and `bound` in `[verify]`.
 pub(crate) fn verify_all_claims(
     deployment: &Deployment,
     settings: &Settings,
     host: &dyn Host,
 ) -> Result<Report> {
-    verify_selected(deployment, settings, &Selection::all_claims(), host, |_| Ok(()))
+    verify_selected(&deployment.without_bound(), settings, &Selection::all_claims(), host, |_| {
+        Ok(())
+    })
 }
 
 /// Like [`verify`], and calls `show` with each case as soon as its search has ended.

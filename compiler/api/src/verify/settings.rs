@@ -5,8 +5,8 @@ use evc_hir::Hir;
 use evc_reference::{Claim, Reference};
 use evc_verify::{Resources, Scope};
 
-use super::reach;
 use super::upgrade::Upgrade;
+use super::{bound, reach};
 use crate::deployment::Deployment;
 use crate::error::Result;
 use crate::host::Host;
@@ -65,6 +65,7 @@ impl Settings {
     /// # Errors
     /// If the settings name something that does not exist, or exclude each other.
     pub fn resolve(&self, deployment: &Deployment, host: &dyn Host) -> Result<Task> {
+        bound::check_name(deployment)?;
         let mut changed = deployment.copy();
         let hir = &mut changed.analysis.hir;
         let mut search = self.search.clone();

@@ -276,7 +276,7 @@ impl Case {
                     [(!has_visited_all).then_some(MIXED_HINT), disk_helps.then_some(DISK_HINT)];
                 let hints: String = hints.into_iter().flatten().collect();
                 let line = incomplete(limit, &coverage, self.scope.bounds.network);
-                return hints + &line + &self.clause_on_limit();
+                return hints + &line + &self.clause_on_bound() + &self.clause_on_limit();
             }
             // The search has ended when it found that too much is forgotten.
             Conclusion::Undecided
@@ -342,6 +342,7 @@ impl Case {
             ),
             said(upgrade.is_some(), ", while nodes turn from the old version to this one"),
             said(has_few_requests, ", and as many requests as `[[clients]]` allows"),
+            &self.clause_on_bound(),
             &self.promises(),
             said(
                 !configuration.only.is_empty(),

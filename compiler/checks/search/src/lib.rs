@@ -50,6 +50,7 @@
 //! | pace | the delay of an offer: how long the process waits before it takes the action |
 //! | due | required by fairness: a complete run cannot postpone it for ever |
 //! | arrival | a delivery, a boot or an action that is due |
+//! | cut state | a state outside the [`Bound`]: it has no successors, and is no end of a run |
 //! | idle message | a message that its receiver ignores, now and in all later states |
 //! | local analysis | the `reachability` of each process alone, with all messages that can exist |
 //!
@@ -99,6 +100,7 @@
 
 mod automaton;
 mod bijection;
+mod bound;
 mod flight;
 mod ids;
 mod lies;
@@ -122,6 +124,7 @@ mod walk;
 
 pub use automaton::Automaton;
 pub use bijection::LabelImages;
+pub use bound::{Bound, CutStates, NewJudge};
 pub use flight::{DeliveryConstraint, Flight};
 pub use ids::LabelId;
 pub use lies::{Fact, Learning, Lie, Lies, Permutation, Renaming};

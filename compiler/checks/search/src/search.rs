@@ -2,7 +2,6 @@
 
 mod batches;
 pub(crate) mod breadth_first;
-mod legitimacy;
 pub(crate) mod minimize;
 pub(crate) mod options;
 pub(crate) mod partition;

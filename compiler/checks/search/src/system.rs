@@ -6,6 +6,7 @@ use std::sync::Arc;
 use evc_runtime::sim::Recovery;
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
+use crate::bound::Bound;
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::lies::{Lie, Lies};
 use crate::model::{Client, Delays, Failures, Links, Model, ModelError, Network};
@@ -106,6 +107,7 @@ pub struct System<P: Process> {
     pub(crate) deadlines: Option<Deadlines<P::Msg>>,
     pub(crate) mentions: fn(&P::Msg) -> Vec<Mention>,
     pub(crate) tracking: Option<Tracking<P::Msg>>,
+    pub(crate) bound: Option<Bound<P>>,
     /// The nodes whose process exists only for the observer.
     vacant: Arc<BTreeSet<Loc>>,
 }
@@ -153,6 +155,7 @@ impl<P: Process> System<P> {
             deadlines: None,
             mentions: |_| Vec::new(),
             tracking: None,
+            bound: None,
             vacant: Arc::default(),
         };
         for (to, msg) in initial {
@@ -279,6 +282,13 @@ impl<P: Process> System<P> {
     #[must_use]
     pub fn with_tracking(self, tracking: Tracking<P::Msg>) -> Self {
         Self { tracking: Some(tracking), ..self }
+    }
+
+    /// The same system, whose searches give the states outside a bound no successors. Of the
+    /// reductions, such a search may only have a quotient that keeps the observations of the bound.
+    #[must_use]
+    pub fn with_bound(self, bound: Bound<P>) -> Self {
+        Self { bound: Some(bound), ..self }
     }
 
     /// Whether its states know some undelivered messages.

@@ -14,7 +14,6 @@
 //! | `adversary` | the choice of lies in that phase |
 //! | `calm` | the second phase of some runs: without failures, so that requests can be served |
 //! | `runner` | a walk, with its choices and the `monitors` that judge it step by step |
-//! | `undelivered` | the messages that were sent and have not arrived, if a claim reads them |
 //! | `features` | coarse descriptions of steps: their branches, and the order among the nodes |
 //! | `corpus` | a prefix of a run for each feature, which later runs resume |
 //! | `guide` | the possible steps of a trace, which all runs resume if there is one |
@@ -51,7 +50,6 @@ mod runner;
 mod scheduler;
 mod series;
 mod triage;
-mod undelivered;
 mod worker;
 
 pub(crate) use portfolio::Portfolio;

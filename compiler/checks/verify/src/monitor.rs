@@ -160,14 +160,21 @@ impl ClaimMonitor {
         network: Network,
     ) -> Outcome<Option<Vec<(Claim, Refused)>>> {
         let Some(found) = &self.observations.fault else { return Ok(None) };
-        let mut faulting = Vec::new();
-        let all = || classes(&self.claims, &self.invariants.all);
-        for (claim, observed) in all() {
+        let fault_alone = |observed: &[Observed]| -> Outcome<Option<Refused>> {
             let alone = task.observe(observed, network)?.map_err(input)?;
             let process = alone.system.initial().process(found.history.loc);
             let process = process.and_then(|process| process.machine().cloned());
-            let fault = first_fault(process, &found.history);
-            faulting.extend(fault.map(|fault| (claim, Refused::new(fault))));
+            Ok(first_fault(process, &found.history).map(Refused::new))
+        };
+        if let Some(bound) = &task.bound
+            && let Some(fault) = fault_alone(&[])?
+        {
+            return Err(input(bound.failure(&fault)));
+        }
+        let mut faulting = Vec::new();
+        let all = || classes(&self.claims, &self.invariants.all);
+        for (claim, observed) in all() {
+            faulting.extend(fault_alone(observed)?.map(|fault| (claim, fault)));
         }
         if faulting.is_empty() {
             // The classes exceed a limit only together.

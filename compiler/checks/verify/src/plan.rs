@@ -35,6 +35,7 @@ use lies::NewLies;
 use round::{Method, Question, Reason, Round};
 use unreached::Unreached;
 
+mod bounded;
 pub(crate) mod evidence;
 pub(crate) mod findings;
 pub(crate) mod first_limit;
@@ -126,7 +127,10 @@ fn search_once(
     let upgrade = scope.upgrade.as_ref();
     let system = evc_spec::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
     reference.at_ease(|reference| {
-        let whole = Task::new(engines, scope, reference.clone(), &system)?;
+        let mut whole = Task::new(engines, scope, reference.clone(), &system)?;
+        if let Err(reason) = bounded::impose(&mut whole)? {
+            return bounded::refused(claims, &reason);
+        }
         let obstacle = |claim| upgrade.and_then(|upgrade| upgrade.obstacle(reference, claim));
         let judged: Vec<Claim> =
             claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
@@ -148,6 +152,7 @@ fn search_once(
         if let Some(found) = &plan.findings.found {
             plan.findings.postponed = plan.whole.postponed(found)?;
         }
+        plan.findings.cut_states = plan.whole.bound.map(|bound| bound.cut_states.count());
         Ok(plan.findings)
     })
 }

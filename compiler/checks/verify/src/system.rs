@@ -1,5 +1,6 @@
 //! The system that a search explores: the processes of a deployment, and their observations.
 
+pub(crate) mod bound;
 pub(crate) mod interpreted;
 pub(crate) mod lowerings;
 mod mentions;
@@ -10,6 +11,7 @@ pub(crate) mod process;
 pub(crate) mod program_cache;
 pub(crate) mod setup;
 pub(crate) mod task;
+pub(crate) mod traffic;
 pub(crate) mod undelivered;
 pub(crate) mod upgrade;
 pub(crate) mod valuation;

@@ -8,7 +8,8 @@ use evc_base::Span;
 
 use crate::ty::{GenericId, TyId, Types};
 use crate::{
-    Expr, ExprKind, LocalId, MessageId, ParamId, Pat, PatKind, Property, PropertyKind, With,
+    Expr, ExprKind, Hir, LocalId, MessageId, ParamId, Pat, PatKind, Property, PropertyId,
+    PropertyKind, With,
 };
 
 /// The pattern of the expressions without subexpressions.
@@ -431,6 +432,14 @@ pub struct BinderRef<'p> {
     pub class_text: &'p str,
     /// The nodes as evml text.
     pub nodes_text: &'p str,
+}
+
+impl Hir {
+    /// Returns the condition with a name. Those of included specifications do not count.
+    pub fn condition(&self, name: &str) -> Option<PropertyId> {
+        let is_named = |it: &Property| !it.is_claim() && it.include.is_none() && it.name == name;
+        self.properties.iter().position(is_named).map(|index| PropertyId(index as u32))
+    }
 }
 
 impl Property {

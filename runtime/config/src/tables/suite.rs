@@ -9,11 +9,12 @@ use crate::suite::{Expectation, Expected, Scenario};
 use crate::text::Word;
 
 impl Tables {
-    /// Reads the list `claims`, and the tables `expect` and `scenarios`, within `[verify]`.
+    /// Reads `claims` and `bound`, and the tables `expect` and `scenarios`, within `[verify]`.
     pub(super) fn suite(&mut self, verify: &Table<'_>) {
         let names = self.found.optional(verify, "claims", elements_of_claims).unwrap_or_default();
         self.document.suite.claims =
             names.into_iter().filter_map(|name| self.found.keep(claim_name(name))).collect();
+        self.document.suite.bound = self.found.optional(verify, "bound", condition_name);
         self.document.suite.expectations = self.expectations(verify, "verify");
         let all = self.found.optional(verify, "scenarios", |it| it.table("verify.scenarios.NAME"));
         self.each(all.map_or(Vec::new(), |table| table.fields), Self::scenario);
@@ -64,6 +65,10 @@ fn elements_of_claims(field: Field<'_>) -> Read<Vec<Field<'_>>> {
 
 fn claim_name(field: Field<'_>) -> Read<Word> {
     Ok(Word { text: field.string("the name of a claim")?.into(), span: field.span })
+}
+
+fn condition_name(field: Field<'_>) -> Read<Word> {
+    Ok(Word { text: field.string("the name of a condition")?.into(), span: field.span })
 }
 
 fn verdict(field: Field<'_>) -> Read<Expected> {

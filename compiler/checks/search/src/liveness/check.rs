@@ -129,6 +129,7 @@ impl<P: Process> LivenessCheck<P> {
             }
             let row = self.rows.get(state as u32);
             self.expander.successors(row, observer, &mut found);
+            let is_cut = self.expander.is_cut(row);
             if let Some(limit) = self.limit_at(options, depth, &found) {
                 return ControlFlow::Break(limit);
             }
@@ -142,6 +143,10 @@ impl<P: Process> LivenessCheck<P> {
                     ..Progress::default()
                 });
                 progress.map_break(|()| Limit::Stopped)?;
+            }
+            if is_cut {
+                self.runs.add_cut_state();
+                continue;
             }
             self.enter(&found, observer);
             if self.rows.len() > level_end {

@@ -41,7 +41,7 @@ impl StateObservations {
     /// Lets a judge observe each process in some states, once.
     pub(super) fn new<P: Process>(
         rows: &StateTable,
-        StateExpander { cache, collapsed }: &StateExpander<'_, P>,
+        StateExpander { cache, collapsed, .. }: &StateExpander<'_, P>,
         judge: &mut dyn StateJudge<P>,
     ) -> Self {
         let mut known = BTreeMap::new();

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use evc_runtime::Loc;
 
 use crate::ids::{EventId, Id as _, IdVec, LabelId, MessageId, NodeId};
+use crate::liveness::convergence;
 use crate::liveness::product::Product;
 use crate::liveness::response::{self, Keeping, ViolatingPath};
 use crate::liveness::state_graph::{Edge, Event, Graph};
@@ -95,6 +96,24 @@ impl<M: Clone> StateGraph<M> {
         let edge = |(event, to)| Edge { to, event: EventId::new(event) };
         self.graph.explore(transitions.into_iter().map(edge));
         self.graph.resize(states);
+    }
+
+    /// Adds the next state as one outside the [bound](crate::Bound) of the system.
+    pub fn add_cut_state(&mut self) {
+        self.graph.cut_next();
+    }
+
+    /// Whether each complete run leaves the bound of the system, even if these nodes may stop.
+    pub fn has_only_cut_runs(&mut self, stops: &Stops) -> bool {
+        if !self.graph.has_cut_states() {
+            return false;
+        }
+        // If no state is legitimate, then each complete run violates convergence.
+        let all = vec![true; self.graph.len()];
+        let complete = |graph: &Graph, _: &mut usize| {
+            convergence::violating_path(graph, &all, Keeping::Always, &mut 0)
+        };
+        self.shortest(stops, complete).is_none()
     }
 
     /// Whether the budget or the memory for shortest runs is used up, so that violating runs found

@@ -40,6 +40,8 @@ pub(crate) struct Graph {
     ends: Vec<u32>,
     /// The events that a deadline holds back, each after its state, in the order of the states.
     held_back: Vec<(u32, EventId)>,
+    /// The states outside the bound of the system, sorted.
+    cut: Vec<u32>,
     /// The number of states.
     len: usize,
     /// The events by number.
@@ -65,6 +67,17 @@ impl Graph {
         self.ends.push(self.edges.len() as u32);
     }
 
+    /// Marks the next state as cut. Its edges stay unknown.
+    pub(crate) fn cut_next(&mut self) {
+        self.cut.push(self.ends.len() as u32);
+        self.explore([]);
+    }
+
+    /// Whether some state is cut.
+    pub(crate) fn has_cut_states(&self) -> bool {
+        !self.cut.is_empty()
+    }
+
     /// Adds events that a deadline holds back in the next state.
     pub(crate) fn hold_back(&mut self, events: impl IntoIterator<Item = EventId>) {
         let state = self.ends.len() as u32;
@@ -79,12 +92,12 @@ impl Graph {
 
     /// Whether the edges of a state are known.
     pub(crate) fn is_explored(&self, state: u32) -> bool {
-        (state as usize) < self.ends.len()
+        (state as usize) < self.ends.len() && self.cut.binary_search(&state).is_err()
     }
 
     /// The numbers of the edges of a state.
     pub(crate) fn numbers(&self, state: u32) -> Range<u32> {
-        if !self.is_explored(state) {
+        if state as usize >= self.ends.len() {
             return 0..0;
         }
         let before = (state as usize).checked_sub(1).map_or(0, |before| self.ends[before]);
@@ -144,7 +157,7 @@ impl Graph {
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let bytes = self.edges.capacity() * size_of::<Edge>()
-            + self.ends.capacity() * size_of::<u32>()
+            + (self.ends.capacity() + self.cut.capacity()) * size_of::<u32>()
             + self.held_back.capacity() * size_of::<(u32, EventId)>()
             + self.events.capacity() * size_of::<Event>();
         bytes as u64

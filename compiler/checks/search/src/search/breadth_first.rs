@@ -17,7 +17,6 @@ use crate::reduce::symmetry::Symmetry;
 use crate::reduce::transactions::Transactions;
 use crate::report::{Coverage, Limit, Progress, Report, Unrepeatable, Violation};
 use crate::search::batches::SuccessorBatches;
-use crate::search::legitimacy::Legitimacy;
 pub use crate::search::options::Options;
 use crate::search::shard::{Reached, StateId};
 use crate::search::visited::{self, SHARDS, Visited};
@@ -25,7 +24,9 @@ use crate::search::witness::{Goal, WitnessSearch};
 use crate::search::workers::{Source, SuccessorBatch};
 use crate::space::actions::Actions;
 use crate::space::collapse::CollapsedStates;
+use crate::space::cuts::Cuts;
 use crate::space::hash_index::hash;
+use crate::space::legitimacy::Legitimacy;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
 use crate::system::System;
@@ -137,6 +138,7 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
     let Reduction { quotient, symmetry, orders } = reduction;
     let is_plain = quotient.is_none() && symmetry.is_none();
     assert!(is_plain || !system.tracks_messages(), "no reduction keeps undelivered messages");
+    assert!(symmetry.is_none() || system.bound.is_none(), "symmetry does not keep a bound");
     let mut search = Search::new(system, quotient, &[], options, observer, progress);
     if matches!(orders, Orders::All) {
         search.cache.keep_idle_messages();
@@ -166,6 +168,7 @@ pub(super) struct Search<'a, P: Process> {
     first: StateId,
     invariants: &'a [Invariant<P>],
     legitimacy: Legitimacy,
+    cuts: Option<Cuts<P>>,
     options: &'a Options,
     observer: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
@@ -212,6 +215,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let threads = options.threads.clamp(1, THREADS_MAX);
         cache.share(threads);
         let mut search = Self {
+            cuts: Cuts::new(&cache),
             cache,
             visited: Visited::new(collapsed.width(), observer.rules().initial().len()),
             collapsed,
@@ -393,7 +397,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     /// Explores a batch of the states at the current depth.
     fn explore(&mut self, depth: u32) -> ControlFlow<End> {
         let end = self.level.len().min(self.done + self.size);
-        let sources = self.level[self.done..end].to_vec();
+        let count = end - self.done;
+        let sources = self.uncut(self.level[self.done..end].to_vec());
         if let Some(transactions) = &mut self.transactions {
             transactions.learn(&self.collapsed);
         }
@@ -410,10 +415,10 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.successor_batches = batches;
         let reached = self.successor_batches.len();
         if let Some(limit) = self.limit(reached) {
-            if sources.len() == 1 {
+            if count == 1 {
                 return self.fill_to_limit(depth, limit);
             }
-            self.size = sources.len() / 2;
+            self.size = count / 2;
             return ControlFlow::Continue(());
         }
         let sizes = self.visited.sizes();
@@ -422,10 +427,19 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.finish_batch()?;
         self.check_invariants(&sizes)?;
         self.done = end;
-        self.explored += sources.len() as u64;
-        let size = sources.len() as u64 * self.batch() / reached.max(1) as u64;
+        self.explored += count as u64;
+        let size = count as u64 * self.batch() / reached.max(1) as u64;
         self.size = FIRST.max(size.min(self.batch()) as usize);
         ControlFlow::Continue(())
+    }
+
+    /// Returns those of some states that are inside the bound of the system.
+    fn uncut(&mut self, mut states: Vec<StateId>) -> Vec<StateId> {
+        let Self { cuts, visited, cache, collapsed, .. } = self;
+        if let Some(cuts) = cuts {
+            states.retain(|state| !cuts.contains(&visited.row(*state), cache, collapsed));
+        }
+        states
     }
 
     /// The intended number of successors of a batch. It grows, so that more threads have work.
@@ -597,11 +611,11 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Ends the search at the maximum depth. It is incomplete if any state there has successors.
     fn stop_at_depth(&mut self, depth_max: u32) -> ControlFlow<End> {
-        let has_choice = |id: &StateId| self.has_choice(*id);
-        if self.level.iter().any(has_choice) {
+        let inside = self.uncut(self.level.clone());
+        if inside.iter().any(|id| self.has_choice(*id)) {
             return ControlFlow::Break(End::Limit(Limit::Depth(depth_max)));
         }
-        self.coverage.quiescent += self.level.len() as u64;
+        self.coverage.quiescent += inside.len() as u64;
         self.done = self.level.len();
         ControlFlow::Continue(())
     }
@@ -638,6 +652,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             + level as u64
             + self.images_bytes()
             + self.legitimacy.bytes()
+            + self.cuts.as_ref().map_or(0, Cuts::bytes)
             + transactions
             + self.collapsed.bytes()
             + self.cache.bytes()

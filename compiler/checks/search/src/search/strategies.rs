@@ -25,10 +25,10 @@ use crate::observer::Observer;
 use crate::property::Faults;
 use crate::report::{Counterexample, Coverage, Limit, Progress, Report, Verdict, Violation};
 use crate::search::breadth_first::{Options, Reduction};
-use crate::search::legitimacy::Legitimacy;
 use crate::search::witness::WitnessSearch;
 use crate::space::collapse::Successors;
 use crate::space::expand::StateExpander;
+use crate::space::legitimacy::Legitimacy;
 use crate::space::state_table::StateTable;
 use crate::space::steps::TransitionCache;
 use crate::system::System;
@@ -345,11 +345,13 @@ impl<P: Process> Walker<'_, '_, P> {
         self.expansions += 1;
         let events = self.found.events.clone();
         let rows = self.found.rows.clone();
-        self.coverage.quiescent += u64::from(is_new && events.is_empty());
+        let is_cut = self.expander.is_cut(&row);
+        self.coverage.quiescent += u64::from(is_new && events.is_empty() && !is_cut);
         let arriving =
             events.iter().filter(|event| self.expander.due(**event, self.observer).is_some());
         let nodes: BTreeSet<Loc> = arriving.map(|event| self.expander.node(*event)).collect();
-        if self.observer.rules().stops().allow(&nodes)
+        if !is_cut
+            && self.observer.rules().stops().allow(&nodes)
             && let Some(mark) = self.observer.rules().first_due(&last.marks)
         {
             return ControlFlow::Break(End::Violated(Violation::Due(mark), None));
@@ -404,7 +406,7 @@ impl<P: Process> Walker<'_, '_, P> {
     /// Ends the search if the state after the path and an event is illegitimate.
     fn test(&mut self, row: &[u32], event: Option<EventId>) -> ControlFlow<End> {
         let Some(judge) = self.observer.state_judge() else { return ControlFlow::Continue(()) };
-        let StateExpander { cache, collapsed } = &self.expander;
+        let StateExpander { cache, collapsed, .. } = &self.expander;
         let undelivered = collapsed.undelivered(row);
         match self.legitimacy.test(collapsed.nodes_of(row), undelivered, cache, collapsed, judge) {
             Some(violation) => ControlFlow::Break(End::Violated(violation, event)),

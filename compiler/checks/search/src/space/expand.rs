@@ -6,6 +6,7 @@ use crate::flight::DeliveryConstraint;
 use crate::ids::{EventId, LabelId, MessageId};
 use crate::observer::Observer;
 use crate::space::collapse::{CollapsedStates, Successors};
+use crate::space::cuts::Cuts;
 use crate::space::kind::Kind;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
@@ -15,6 +16,7 @@ use crate::system::{Choice, System};
 pub(crate) struct StateExpander<'s, P: Process> {
     pub(crate) cache: TransitionCache<'s, P>,
     pub(crate) collapsed: CollapsedStates,
+    cuts: Option<Cuts<P>>,
 }
 
 impl<'s, P: Process> StateExpander<'s, P> {
@@ -27,11 +29,11 @@ impl<'s, P: Process> StateExpander<'s, P> {
     /// Creates the expander from a cache that already contains the initial state, and perhaps more.
     pub(crate) fn of(cache: TransitionCache<'s, P>, initial: &PackedState) -> (Self, Vec<u32>) {
         let (collapsed, row) = CollapsedStates::new(&cache, initial);
-        (Self { cache, collapsed }, row)
+        (Self { cuts: Cuts::new(&cache), cache, collapsed }, row)
     }
 
     /// The successors of a state as rows, each with its event. The observer sees each process step
-    /// that is computed for the first time.
+    /// that is computed for the first time. A cut state has no successors.
     pub(crate) fn successors(
         &mut self,
         row: &[u32],
@@ -42,6 +44,9 @@ impl<'s, P: Process> StateExpander<'s, P> {
             found.rows.clear();
             found.events.clear();
             found.held_back.iter_mut().for_each(Vec::clear);
+            if self.is_cut(row) {
+                return;
+            }
             self.collapsed.successors(row, found);
             if found.missing.is_empty() {
                 return;
@@ -50,6 +55,11 @@ impl<'s, P: Process> StateExpander<'s, P> {
                 self.collapsed.compute(missing, &mut self.cache, observer);
             }
         }
+    }
+
+    /// Whether a state is outside the bound of the system.
+    pub(crate) fn is_cut(&mut self, row: &[u32]) -> bool {
+        self.cuts.as_mut().is_some_and(|cuts| cuts.contains(row, &self.cache, &self.collapsed))
     }
 
     /// Whether a message in a state becomes deliverable only after time has passed.
@@ -103,6 +113,6 @@ impl<'s, P: Process> StateExpander<'s, P> {
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.collapsed.bytes() + self.cache.bytes()
+        self.collapsed.bytes() + self.cache.bytes() + self.cuts.as_ref().map_or(0, Cuts::bytes)
     }
 }

@@ -121,7 +121,9 @@ impl Local {
     /// The processes with the same future behaviour, as far as the claims of a monitor can tell.
     pub(crate) fn quotient(&self, monitor: &ClaimMonitor) -> Bisimulation<DifferentialProcess> {
         let visibility = self.monitor.visibility(&monitor.claims);
-        Bisimulation::observing(&self.reachability, &visibility, |it| it.valuation().cloned())
+        Bisimulation::observing(&self.reachability, &visibility, |process| {
+            process.valuations().map(Option::<&_>::cloned)
+        })
     }
 }
 

@@ -25,7 +25,7 @@ use crate::scope::bounds::{Bounds, ReductionKind};
 use crate::scope::supervisor::Meter;
 use crate::system::occurring::{Gathered, Occurring};
 use crate::system::process::DifferentialProcess;
-use crate::system::task::{Observable, Task};
+use crate::system::task::{Observable, READS_EACH_STATE, Task};
 
 /// Why reductions are missing if no attempt at the local analysis has succeeded.
 const UNANALYSED: &str = "the analysis of each process alone has reached a limit";
@@ -67,14 +67,15 @@ impl Reductions {
         // count as one for a refinement can send different values, which liars could use.
         let crashes = (bounds.network.crash > 0).then_some("nodes restart");
         let alike = crashes.or(liars.filter(|_| round.question == Question::Refinement));
-        let saturation = obstacle_to_saturation(system, bounds.depth_max).or(route);
+        let bound = task.bound.as_ref().map(|_| READS_EACH_STATE);
+        let saturation = bound.or(obstacle_to_saturation(system, bounds.depth_max)).or(route);
         let obstacles = [
             (ReductionKind::Alike, alike),
-            (ReductionKind::Order, obstacle_to_order(task, round)),
-            (ReductionKind::Symmetry, liars.or(route)),
+            (ReductionKind::Order, bound.or(obstacle_to_order(task, round))),
+            (ReductionKind::Symmetry, bound.or(liars).or(route)),
             (ReductionKind::Saturation, saturation),
         ];
-        let messages = system.tracks_messages().then_some("a claim reads undelivered messages");
+        let messages = system.tracks_messages().then_some("undelivered messages are counted");
         let obstacles = obstacles.map(|(kind, reason)| (kind, messages.or(reason)));
         let wanted = obstacles.into_iter().filter(|(kind, _)| bounds.reductions.contains(kind));
         let mut reductions = Self {

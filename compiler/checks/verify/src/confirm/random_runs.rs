@@ -208,7 +208,7 @@ fn is_safety(judgement: &Judgement) -> bool {
     judgement.environment != Environment::CompleteRuns && judgement.status < Status::Covered
 }
 
-/// Makes a run with random choices of the environment.
+/// Makes a run with random choices of the environment, up to its first state outside the bound.
 pub(crate) fn random_run(
     task: &Task<'_>,
     network: Network,
@@ -234,5 +234,22 @@ pub(crate) fn random_run(
         choices.push(choice);
     };
     let run = task.run(&simulation.trace())?;
-    Ok(RandomRun { choices, run, is_complete, has_ended })
+    let Some(bound) = task.bound.as_ref().filter(|bound| !bound.contains(&run)) else {
+        return Ok(RandomRun { choices, run, is_complete, has_ended });
+    };
+    let prefix = |length: usize| task.run(&setup.replay(&choices[..length])?.trace);
+    // The run is inside the bound after `inside` choices, and has left it after `outside`.
+    let mut inside = 0;
+    let mut outside = choices.len();
+    while inside + 1 < outside {
+        let middle = inside.midpoint(outside);
+        if bound.contains(&prefix(middle)?) {
+            inside = middle;
+        } else {
+            outside = middle;
+        }
+    }
+    let run = prefix(outside)?;
+    choices.truncate(outside);
+    Ok(RandomRun { choices, run, is_complete: false, has_ended: false })
 }

@@ -115,6 +115,10 @@ struct Grown {
 
 /// The parts that grow in long runs, and their bounds: a sentence for each part.
 pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String>> {
+    // These runs would show the growth that the bound has already ended.
+    if task.bound.is_some() {
+        return Ok(Vec::new());
+    }
     let mut all = BTreeMap::new();
     let mut with_growth = 0;
     for seed in 0..RUNS {
@@ -141,7 +145,7 @@ fn measure(task: &Task<'_>, seed: u64, meter: &mut dyn Meter) -> Outcome<Vec<(Pa
     let (system, _) = task.setup(network(task)).walked_system()?;
     let declared = task.deployment.analysis.hir.messages.len();
     let mut monitors =
-        Monitors::new(Vec::new(), task.plain.schema(), declared, Vec::new(), Vec::new());
+        Monitors::new(Vec::new(), task.plain.schema(), declared, Vec::new(), Vec::new(), None);
     let mut runner = Runner::new(&system, &mut monitors, Faults::Allowed);
     let rng = &mut Rng::new(seed);
     let policy = Policy::steady(rng, system.network());

@@ -18,12 +18,12 @@ use evc_runtime::{Header, Loc, Schema, Send};
 
 use super::convergence_monitor::ConvergenceMonitor;
 use super::residual_monitor::ResidualMonitor;
-use super::undelivered::Undelivered;
 use crate::rounds::convergence::States;
+use crate::system::bound::{BoundJudge, StateBound};
 use crate::system::observations::output;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
-use crate::system::undelivered::addressed;
+use crate::system::traffic::{Undelivered, addressed};
 use crate::system::valuation::{ObservedInvariants, Valuation};
 
 /// The budget of a monitor: an initial amount, and an amount for each step, in rewritten formulas.
@@ -247,6 +247,7 @@ pub(super) struct Monitors {
     undelivered: Undelivered,
     /// Whether the last step has changed the undelivered messages.
     have_messages_changed: bool,
+    bound: Option<BoundJudge>,
 }
 
 impl Monitors {
@@ -257,6 +258,7 @@ impl Monitors {
         declared: usize,
         external: Vec<Loc>,
         first_messages: Vec<(Loc, Message)>,
+        bound: Option<&StateBound>,
     ) -> Self {
         let mut classes = Vec::new();
         for (index, monitor) in all.iter_mut().enumerate() {
@@ -266,9 +268,20 @@ impl Monitors {
             classes.extend((0..monitor.observed().len()).map(|class| (index, class)));
         }
         let headers = all.iter().filter_map(Monitor::predicate);
-        let headers = headers.flat_map(|it| it.undelivered_headers()).cloned().collect();
+        let headers = headers.map(StatePredicate::undelivered_headers);
+        let headers = headers.chain(bound.map(StateBound::undelivered_headers));
+        let headers = headers.flatten().cloned().collect();
         let undelivered = Undelivered::new(headers, schema.clone(), first_messages);
-        Self { classes, all, schema, declared, external, undelivered, have_messages_changed: false }
+        Self {
+            classes,
+            all,
+            schema,
+            declared,
+            external,
+            undelivered,
+            have_messages_changed: false,
+            bound: bound.map(StateBound::judge),
+        }
     }
 
     /// The global invariants and the convergences `on all`, with the numbers of their observations.
@@ -428,6 +441,14 @@ impl Monitors {
         let have_changed = std::mem::take(&mut self.have_messages_changed);
         let undelivered = addressed(self.undelivered(), &self.schema);
         self.each(|monitor| monitor.read(node, valuation, &undelivered, have_changed))
+    }
+
+    /// Whether the current state, which has these processes, is outside the bound.
+    pub(super) fn cuts<'p>(
+        &mut self,
+        processes: impl Iterator<Item = (Loc, &'p DifferentialProcess)>,
+    ) -> bool {
+        self.bound.as_mut().is_some_and(|bound| bound.cuts(processes, &self.undelivered.messages))
     }
 
     /// Tests the convergences on the processes that go on, after a number of steps.

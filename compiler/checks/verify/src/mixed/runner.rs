@@ -13,9 +13,12 @@ use super::policy::{Mode, Slowdown, header};
 use crate::confirm::substitutes::substitute;
 use crate::system::process::DifferentialProcess;
 
-/// A suspected violation, which ends a run. The definition of the language has to confirm it.
+/// The reason why a run ends early. Most are suspected violations, which the definition of the
+/// language has to confirm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Alarm {
+    /// The last state is outside the bound. That violates nothing, so a worker drops this alarm.
+    Cut,
     /// The last step faults.
     Fault,
     /// The run violates a claim, whatever follows.
@@ -29,10 +32,10 @@ pub(super) enum Alarm {
 }
 
 impl Alarm {
-    /// The claim, unless it is a fault.
+    /// The claim, if it is about one.
     pub(super) fn claim(self) -> Option<Claim> {
         match self {
-            Self::Fault => None,
+            Self::Cut | Self::Fault => None,
             Self::Violation(claim)
             | Self::End(claim)
             | Self::Cycle { claim, .. }
@@ -177,9 +180,11 @@ impl<'a> Runner<'a> {
         let read = |node| Some(monitors.read(node, walk.process(node)?.valuation()?));
         let effects = [effects, changed.and_then(read)];
         self.has_facts = effects.iter().flatten().any(|effects| effects.has_facts);
+        let processes = (0..locs.len()).filter_map(|node| Some((locs[node], walk.process(node)?)));
         match effects.iter().flatten().find_map(|effects| effects.violated) {
             Some(claim) => Err(Alarm::Violation(claim)),
             None if done.is_err() && self.faults == Faults::Violations => Err(Alarm::Fault),
+            None if monitors.cuts(processes) => Err(Alarm::Cut),
             None => Ok(()),
         }
     }

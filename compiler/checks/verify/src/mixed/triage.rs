@@ -70,7 +70,7 @@ impl Worker<'_> {
             run.alarm.map(kind) == Some(kind(alarm))
         };
         let calm = match alarm {
-            Alarm::Fault | Alarm::Violation(_) => None,
+            Alarm::Cut | Alarm::Fault | Alarm::Violation(_) => None,
             Alarm::End(_) | Alarm::Cycle { .. } => Some(Latency::Equal),
             Alarm::Stall { .. } => Some(Latency::Random),
         };
@@ -114,6 +114,7 @@ impl Worker<'_> {
         let network = network(task);
         let alarm = run.alarm.expect("the run has an alarm");
         let found = match alarm {
+            Alarm::Cut => unreachable!("a worker drops this alarm"),
             // A last state stays for ever, like one to which the run returns.
             Alarm::End(claim) if task.reference.is_convergence(claim) => {
                 self.confirm_cycle(run, claim, 0)?

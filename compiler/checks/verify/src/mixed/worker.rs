@@ -65,6 +65,8 @@ pub(super) struct Worker<'a> {
     /// The branches of its program, if it has a program of its own.
     branches: Option<Branches>,
     pub(super) monitors: Monitors,
+    /// Whether its processes observe classes, for claims or for the bound.
+    observes: bool,
     /// The run that follows the advice of the task, if there is advice.
     pub(super) guide: Option<Guide>,
     schema: Messages,
@@ -102,7 +104,14 @@ impl<'a> Worker<'a> {
         let declared = deployment.analysis.hir.messages.len();
         let external = deployment.config.external().filter(|it| !deployment.liars.contains(it));
         let first = deployment.messages(&schema)?;
-        let monitors = Monitors::new(monitors, schema.clone(), declared, external.collect(), first);
+        let monitors = Monitors::new(
+            monitors,
+            schema.clone(),
+            declared,
+            external.collect(),
+            first,
+            task.bound.as_ref(),
+        );
         let invariants = monitors.invariants();
         system.prepare(|loc, process| process.observe(&invariants, loc));
         // One run cannot show that no continuation fulfils a property.
@@ -113,7 +122,9 @@ impl<'a> Worker<'a> {
             && task.cuts_runs().is_none();
         let fair = fairness::actions(&reference);
         let guide = task.advice.map(|advice| Guide::new(task, advice, &system, &monitors));
+        let has_bound = task.bound.is_some() && instrumented.lowered.is_some();
         Ok(Self {
+            observes: has_bound || !monitors.is_empty(),
             task,
             system,
             filter,
@@ -129,7 +140,7 @@ impl<'a> Worker<'a> {
 
     /// Whether its processes make observations.
     pub(super) fn observes(&self) -> bool {
-        !self.monitors.is_empty()
+        self.observes
     }
 
     /// Whether the run with a number resumes another. Most do, because they are short, unless a
@@ -144,8 +155,9 @@ impl<'a> Worker<'a> {
         STATES_FOR_MIXED_STEP + program_size / BRANCHES_FOR_STATE
     }
 
-    /// Checks that each condition of `[verify.only]` had a value.
+    /// Checks that the bound, and each condition of `[verify.only]`, had a value.
     pub(super) fn check(&self) -> Outcome {
+        self.task.bound.iter().try_for_each(|bound| bound.check())?;
         Ok(self.filter.iter().try_for_each(|filter| filter.check())?)
     }
 
@@ -238,6 +250,10 @@ impl<'a> Worker<'a> {
             calm_from = Some(runner.choices.len());
             let is_fair = &|action: &Message| self.fair.contains(self.schema.header(action));
             alarm = Calm { steps: self.calm_steps, latency, seed, is_fair }.run(&mut runner).err();
+        }
+        if alarm.take_if(|alarm| *alarm == Alarm::Cut).is_some() {
+            // A run that has left the bound is not complete.
+            calm_from = None;
         }
         let stopped = runner.stopped.iter().map(|node| runner.locs()[*node]).collect();
         let tries = runner.tries.get();

@@ -9,7 +9,7 @@ use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 
 use crate::system::process::DifferentialProcess;
-use crate::system::undelivered::addressed;
+use crate::system::traffic::addressed;
 
 /// The number that stands for the valuation of a process after an observed fault.
 const UNKNOWN: u32 = u32::MAX;

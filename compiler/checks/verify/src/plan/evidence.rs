@@ -16,6 +16,8 @@ pub(crate) enum Evidence {
         /// The types of which only some values were tried.
         samples: Samples,
     },
+    /// It is about complete runs, and each of them leaves the bound.
+    OnlyCutRuns,
     /// Only complete runs can show whether it holds.
     NeedsCompleteRuns,
     /// Only a search that follows causes and single residuals can show whether it holds. The reason
@@ -67,6 +69,14 @@ impl Evidence {
                 applies: Applies::known(predicate.applies),
                 samples: predicate.samples.clone(),
             },
+        }
+    }
+
+    /// The same evidence about a liveness property, unless that rests on no complete run.
+    pub(crate) fn unless_all_cut(self, has_only_cut_runs: bool) -> Self {
+        match self {
+            Self::Unviolated { .. } if has_only_cut_runs => Self::OnlyCutRuns,
+            evidence => evidence,
         }
     }
 

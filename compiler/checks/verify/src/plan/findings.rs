@@ -27,6 +27,9 @@ use crate::scope::bounds::ReductionKind;
 use crate::scope::mixing::{RunCounts, SingleRun};
 use crate::system::occurring::Gathered;
 
+/// Why a liveness property is vacuous with a bound.
+const ONLY_CUT_RUNS: &str = "no complete run stays inside the bound";
+
 /// The runs for which a verdict was shown. Each variant covers fewer runs than the one before.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Environment {
@@ -57,7 +60,7 @@ pub enum Status {
     /// No run has an event of the kind that the claim is about. The samples say for which types
     /// only some values were tried, and how many.
     Vacuous(Samples),
-    /// It is vacuous because an assumption is violated, according to this reason.
+    /// It is vacuous because an assumption is violated or all runs are cut, according to this reason.
     Unsupposed(String),
     /// No run violates it. The samples say for which types only some values were tried, and how
     /// many.
@@ -225,6 +228,9 @@ pub struct Findings {
     pub unreached: Unreached,
     /// The coverage of the search for faults and safety properties.
     pub coverage: Coverage,
+    /// The greatest number of states outside the bound that one search has visited, if the searches
+    /// have had a bound.
+    pub cut_states: Option<u64>,
     /// Remarks on that search.
     pub remarks: Remarks,
     /// The enabled reductions that this search could not use, each with the reason.
@@ -272,7 +278,10 @@ impl Findings {
         for (claim, evidence) in claims {
             let status = match evidence {
                 Evidence::Violated => Status::Violated,
-                Evidence::Unviolated { .. } if !is_complete => Status::Covered,
+                Evidence::Unviolated { .. } | Evidence::OnlyCutRuns if !is_complete => {
+                    Status::Covered
+                }
+                Evidence::OnlyCutRuns => Status::Unsupposed(ONLY_CUT_RUNS.to_owned()),
                 Evidence::Unviolated { applies, samples } => match applies {
                     Applies::Never => Status::Vacuous(samples),
                     Applies::Perhaps(question) => {

@@ -35,8 +35,10 @@ impl Unreached {
     /// The parts that are missing from the steps of all rounds. `is_complete` says whether no limit
     /// has ended a search.
     pub(crate) fn new(task: &Task<'_>, occurring: &Occurring, is_complete: bool) -> Outcome<Self> {
-        let has_all_runs =
-            task.deployment.liars.is_empty() && !task.forgets() && task.cuts_runs().is_none();
+        let has_all_runs = task.deployment.liars.is_empty()
+            && !task.forgets()
+            && task.cuts_runs().is_none()
+            && task.bound.is_none();
         let is_certain = is_complete && has_all_runs;
         // The versions of an upgrade have other messages and handlers.
         if task.upgrade.is_some() || !is_certain && occurring.addressed.is_empty() {

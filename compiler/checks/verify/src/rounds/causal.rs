@@ -25,9 +25,11 @@ use crate::plan::evidence::{Applies, Evidence};
 use crate::plan::findings::{Environment, Role, Searched};
 use crate::plan::round::Round;
 use crate::scope::supervisor::{Meter, limit};
+use crate::system::bound::BoundJudge;
 use crate::system::observed_fault::has_report;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
+use crate::system::traffic::Undelivered;
 pub(crate) use application::without_application;
 
 mod application;
@@ -58,6 +60,15 @@ struct Node {
     residual: Formula,
     /// The colours of each location that has some; `None` stands for the liars.
     colours: BTreeMap<Option<Loc>, u64>,
+    /// The undelivered messages that the bound reads.
+    undelivered: Vec<(Loc, Message)>,
+}
+
+impl Node {
+    /// The same state without colours, from which no violation can follow.
+    fn harmless(self) -> Self {
+        Self { residual: Formula::FALSE, colours: BTreeMap::new(), ..self }
+    }
 }
 
 /// The search for one claim.
@@ -69,6 +80,10 @@ struct Search<'a> {
     /// For each residual, whether it violates the claim now, and at the end of a run.
     verdicts: BTreeMap<Formula, [bool; 2]>,
     samples: Samples,
+    bound: Option<BoundJudge>,
+    traffic: Undelivered,
+    /// The first state, with the residual before any step.
+    first: Node,
     nodes: IndexSet<Node, FixedState>,
     runs: StateGraph<Message>,
     /// The numbers of the events of the graph, by the choice and the labels.
@@ -85,7 +100,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     let (mut monitor, observable) =
         ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
     let claim = monitor.claims.pop().expect("an earlier round has observed the claim");
-    let mut search = Search::new(task, observable, claim);
+    let mut search = Search::new(task, observable, claim)?;
     let explored = search.explore(meter).and_then(|()| search.judge_again());
     let explored = explored.and_then(|()| search.look_for_application(meter));
     let explored = search.observable.observations.obstacle().map_or(explored, Err);
@@ -94,8 +109,18 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
 }
 
 impl<'a> Search<'a> {
-    fn new(task: &'a Task<'a>, observable: Observable, claim: MonitoredClaim) -> Self {
-        Self {
+    fn new(task: &'a Task<'a>, observable: Observable, claim: MonitoredClaim) -> Outcome<Self> {
+        let traffic = task.traffic_for_bound()?;
+        let first = Node {
+            state: observable.system.initial().clone(),
+            residual: claim.violation.automaton.formula,
+            colours: BTreeMap::new(),
+            undelivered: traffic.messages.clone(),
+        };
+        Ok(Self {
+            bound: task.bound.as_ref().map(|bound| bound.judge()),
+            traffic,
+            first,
             task,
             observable,
             claim,
@@ -107,22 +132,35 @@ impl<'a> Search<'a> {
             events: IndexMap::default(),
             due: IndexMap::default(),
             coverage: Coverage::default(),
-        }
+        })
+    }
+
+    /// Whether a state is outside the bound.
+    fn is_cut(&mut self, node: &Node) -> bool {
+        self.bound.as_mut().is_some_and(|it| it.cuts(node.state.processes(), &node.undelivered))
+    }
+
+    /// The choices in a state; there are none outside the bound.
+    fn choices(&mut self, node: &Node) -> Vec<Choice<Message>> {
+        if self.is_cut(node) { Vec::new() } else { self.observable.system.choices(&node.state) }
     }
 
     /// Visits the states breadth first, up to the first step that violates the claim.
     fn explore(&mut self, meter: &mut dyn Meter) -> Result<(), Refused> {
-        let state = self.observable.system.initial().clone();
-        let residual = self.claim.violation.automaton.formula;
-        self.nodes.insert(Node { state: state.clone(), residual, colours: BTreeMap::new() });
+        self.nodes.insert(self.first.clone());
         // This second state stands for all states from which no violation can follow.
-        self.nodes.insert(Node { state, residual: Formula::FALSE, colours: BTreeMap::new() });
-        let mut is_violated = self.verdict(residual)?[0];
+        self.nodes.insert(self.first.clone().harmless());
+        let mut is_violated = self.verdict(self.first.residual)?[0];
         let mut next = 0;
         let mut first_of_deepest = 0;
         while let Some(node) = self.nodes.get_index(next).filter(|_| !is_violated).cloned() {
             let known = self.nodes.len();
             self.poll(meter, known, next)?;
+            if self.is_cut(&node) {
+                self.runs.add_cut_state();
+                next += 1;
+                continue;
+            }
             let mut transitions = Vec::new();
             if node.residual != Formula::FALSE {
                 for choice in &self.observable.system.choices(&node.state) {
@@ -178,14 +216,13 @@ impl<'a> Search<'a> {
     /// from which no violation can follow, but the claim may apply only beyond them.
     fn look_for_application(&mut self, meter: &mut dyn Meter) -> Result<(), Refused> {
         let mut states = IndexSet::<_, FixedState>::default();
-        states.insert(self.observable.system.initial().clone());
+        states.insert(self.first.clone().harmless());
         let mut next = 0;
-        while let Some(state) = states.get_index(next).filter(|_| !self.claim.applies()).cloned() {
+        while let Some(node) = states.get_index(next).filter(|_| !self.claim.applies()).cloned() {
             self.poll(meter, states.len(), next)?;
-            let node = Node { state, residual: Formula::FALSE, colours: BTreeMap::new() };
-            for choice in &self.observable.system.choices(&node.state) {
+            for choice in &self.choices(&node) {
                 let (successors, _) = self.successors(&node, choice)?;
-                states.extend(successors.into_iter().map(|successor| successor.state));
+                states.extend(successors.into_iter().map(Node::harmless));
             }
             next += 1;
         }
@@ -211,9 +248,11 @@ impl<'a> Search<'a> {
         let mut colours = node.colours.clone();
         let mut seen = None;
         let mut is_reported = false;
+        self.traffic.messages.clone_from(&node.undelivered);
         let mut see = |loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>| {
             is_reported = has_report(sends);
             let part = self.claim.part_of(&observations.take(loc, msg, sends));
+            self.traffic.follow(loc, Some(msg), sends);
             let liars = &self.task.deployment.liars;
             let tells_liars = sends.iter().any(|send| tells_liars(liars, send.to, &send.msg.body));
             let places = part.outputs.iter().map(|output| output.to).chain([loc]).map(Some);
@@ -224,9 +263,11 @@ impl<'a> Search<'a> {
             effect_colours
         };
         let state = system.take_coloured(&node.state, choice, &mut see);
+        let undelivered = self.traffic.messages.clone();
         if is_reported {
             // An observed class has faulted, so this run cannot be continued to a counterexample.
-            let node = Node { state, residual: Formula::FALSE, colours: BTreeMap::new() };
+            let node =
+                Node { state, residual: Formula::FALSE, colours: BTreeMap::new(), undelivered };
             return Ok((vec![node], false));
         }
         let network = system.network();
@@ -259,6 +300,7 @@ impl<'a> Search<'a> {
                 state,
                 residual,
                 colours: colours.filter(|(_, set)| *set != 0).collect(),
+                undelivered: undelivered.clone(),
             });
         }
         Ok((successors, letter.is_some()))
@@ -382,7 +424,9 @@ impl<'a> Search<'a> {
             }
             None => {
                 let applies = Applies::of(&self.claim, &self.observable);
+                let has_only_cut_runs = is_liveness && self.runs.has_only_cut_runs(&bounds.stops);
                 Evidence::Unviolated { applies, samples: self.samples }
+                    .unless_all_cut(has_only_cut_runs)
             }
         };
         let (environment, role) = if is_liveness {

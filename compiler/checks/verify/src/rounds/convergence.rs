@@ -22,7 +22,7 @@ use crate::scope::supervisor::Meter;
 use crate::system::observations::Observations;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
-use crate::system::undelivered::addressed;
+use crate::system::traffic::addressed;
 use crate::system::valuation::ObservedInvariants;
 
 /// The number that stands for the values of a class that faults.
@@ -72,6 +72,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         LivenessCheck::new(&observable.system, &mut observer, &bounds.options(), &mut progress);
     check.runs.set_strong_fairness(|choice| task.is_strongly_fair(choice));
     observable.check()?;
+    let has_only_cut_runs = check.runs.has_only_cut_runs(&bounds.stops);
     for mut states in judges {
         let claim = states.claim;
         let is_due = meter.poll().is_continue();
@@ -103,7 +104,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
             }
             (Some(Err(Refuted::Merged)), _) => Evidence::NeedsCopies,
             (Some(Err(refuted)), None) => Evidence::Unknown(refuted.into()),
-            _ => Evidence::of_states(&states.predicate),
+            _ => Evidence::of_states(&states.predicate).unless_all_cut(has_only_cut_runs),
         };
         searched.claims.push((claim, evidence));
     }

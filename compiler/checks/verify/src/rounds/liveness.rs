@@ -42,12 +42,14 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     monitor.refresh();
     let mut claims = monitor.evidence(|_| Evidence::NeedsCauses(None));
     let mut found = None;
+    let has_only_cut_runs = check.runs.has_only_cut_runs(&bounds.stops);
     for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
         if meter.poll().is_continue() {
             let mut confirm = |claim, violating_run: &_| {
                 task.confirm_violating_run(claim, violating_run, network)
             };
-            *evidence = judge(task, claim, &observable, &mut check.runs, &mut confirm, &mut found)?;
+            *evidence = judge(task, claim, &observable, &mut check.runs, &mut confirm, &mut found)?
+                .unless_all_cut(has_only_cut_runs);
         }
     }
     if check.runs.is_budget_spent() {

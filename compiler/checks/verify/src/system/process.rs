@@ -51,6 +51,8 @@ pub struct DifferentialProcess {
     generated: Option<Box<Generated>>,
     /// The values that global invariants read, if there are any.
     valuation: Option<Arc<Valuation>>,
+    /// The values that the bound reads, if there is one.
+    bound_valuation: Option<Arc<Valuation>>,
     followed: Option<Arc<MessageFilter>>,
     unhandled: Unhandled,
     /// The recorder of its steps, if a verdict depends on them.
@@ -288,6 +290,7 @@ impl DifferentialProcess {
             machine,
             generated: None,
             valuation: None,
+            bound_valuation: None,
             followed: None,
             unhandled,
             recorder: None,
@@ -321,6 +324,21 @@ impl DifferentialProcess {
     /// The values that global invariants read, if there are any.
     pub(crate) fn valuation(&self) -> Option<&Arc<Valuation>> {
         self.valuation.as_ref()
+    }
+
+    /// Gives an initial process the valuation for a bound, which is the only one of `invariants`.
+    pub(crate) fn observe_bound(&mut self, invariants: &ObservedInvariants, loc: Loc) {
+        self.bound_valuation = Some(Valuation::first(invariants.clone(), loc).into());
+    }
+
+    /// The values that the bound reads, if there is one.
+    pub(crate) fn bound_valuation(&self) -> Option<&Arc<Valuation>> {
+        self.bound_valuation.as_ref()
+    }
+
+    /// Both valuations: that for global invariants, and that for the bound.
+    pub(crate) fn valuations(&self) -> [Option<&Arc<Valuation>>; 2] {
+        [self.valuation(), self.bound_valuation()]
     }
 
     /// Records the steps of an initial process. With a classifier, it also reports observed faults.
@@ -386,6 +404,9 @@ impl DifferentialProcess {
             if is_event && let Some(valuation) = &mut self.valuation {
                 valuation.update(fx);
             }
+            if let Some(valuation) = &mut self.bound_valuation {
+                valuation.take_values(fx);
+            }
         });
         if let (Err(fault), Some(classifier), Some(history)) = (&done, &self.classifier, history)
             && let Some(report) = classifier.report(history, fault)
@@ -404,7 +425,7 @@ impl DifferentialProcess {
         done.map(|()| None)
     }
 
-    /// The parts that distinguish it from other processes, besides its valuation.
+    /// The parts that distinguish it from other processes, besides its valuations.
     fn parts(&self) -> (Option<&Interpreted>, Option<&RemoteState>, bool) {
         let generated = self.generated.as_ref().and_then(|generated| generated.state.as_ref());
         (self.machine.as_ref(), generated, self.boot_is_restart())
@@ -413,7 +434,7 @@ impl DifferentialProcess {
 
 impl Ord for DifferentialProcess {
     fn cmp(&self, other: &Self) -> Ordering {
-        self.parts().cmp(&other.parts()).then_with(|| self.valuation.cmp(&other.valuation))
+        self.parts().cmp(&other.parts()).then_with(|| self.valuations().cmp(&other.valuations()))
     }
 }
 
@@ -425,7 +446,7 @@ impl PartialOrd for DifferentialProcess {
 
 impl PartialEq for DifferentialProcess {
     fn eq(&self, other: &Self) -> bool {
-        self.parts() == other.parts() && self.valuation == other.valuation
+        self.parts() == other.parts() && self.valuations() == other.valuations()
     }
 }
 
@@ -434,6 +455,6 @@ impl Eq for DifferentialProcess {}
 impl Hash for DifferentialProcess {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.parts().hash(state);
-        self.valuation.iter().for_each(|valuation| valuation.hash(state));
+        self.valuations().into_iter().flatten().for_each(|valuation| valuation.hash(state));
     }
 }

@@ -15,7 +15,9 @@ use evc_runtime::remote::Remote;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Schema};
-use evc_search::{Blind, Choice, Lies, Limit, LivenessCheck, Network, Observer, Progress, System};
+use evc_search::{
+    Blind, Choice, Keeping, Lies, Limit, LivenessCheck, Network, Observer, Progress, System,
+};
 use evc_spec::Analysis;
 
 use crate::confirm::confirmation::{ProgramUnderTest, Recording, Recordings};
@@ -27,6 +29,7 @@ use crate::scope::bounds::{Bounds, ReductionKind};
 use crate::scope::fairness;
 use crate::scope::supervisor::{Meter, Supervisor};
 use crate::scope::suspicion::Suspicion;
+use crate::system::bound::StateBound;
 use crate::system::lowerings::{self, Lowerings};
 use crate::system::observations::{Observations, SharedOutputs, reference_message};
 use crate::system::observed_fault::{FaultClassifier, has_report};
@@ -37,6 +40,13 @@ use crate::system::upgrade::{Shadow, Upgrade, Version};
 
 /// Why liveness properties cannot be judged with `[verify.only]`.
 const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
+
+/// Why they cannot be judged with a bound and `--promises possible`.
+const BEYOND_THE_BOUND: &str =
+    "`--promises possible` asks for a run that fulfils it, and that run may leave the bound";
+
+/// Why most reductions are unsound with a bound.
+pub(crate) const READS_EACH_STATE: &str = "the bound reads each state";
 
 /// The supervisor of a verification, and the engines that step its processes.
 #[derive(Clone, Copy)]
@@ -65,7 +75,9 @@ pub(crate) struct Task<'a> {
     pub(crate) lemmas: Option<&'a dyn Lemmas>,
     pub(crate) advice: Option<&'a Advice>,
     generated: Option<&'a Remote>,
-    unhandled: Unhandled,
+    pub(crate) unhandled: Unhandled,
+    /// The condition beyond which searches and runs do not go.
+    pub(crate) bound: Option<StateBound>,
     pub(crate) upgrade: Option<&'a Arc<Upgrade>>,
     /// The number of parameters in the text; others belong to instances of claims.
     parameters: usize,
@@ -102,6 +114,7 @@ pub(crate) struct Observable {
     /// The comparison of generated Rust with the interpreter.
     pair: Option<Arc<EnginePair>>,
     filter: Option<Arc<MessageFilter>>,
+    bound: Option<StateBound>,
 }
 
 impl<'a> Task<'a> {
@@ -130,6 +143,7 @@ impl<'a> Task<'a> {
             advice: engines.advice,
             generated: engines.generated,
             unhandled: engines.unhandled,
+            bound: None,
             upgrade: upgrade.as_ref(),
         })
     }
@@ -142,6 +156,7 @@ impl<'a> Task<'a> {
             plain: deployment.program(&system)?,
             deployment,
             bounds: self.bounds.clone(),
+            bound: self.bound.clone(),
             // Its parameters have other values.
             program_cache: None,
             compared: Vec::new(),
@@ -153,12 +168,14 @@ impl<'a> Task<'a> {
         })
     }
 
-    /// The specification with observations of some classes, or why they cannot be observed.
+    /// The specification with observations of some classes, and then of those of the bound; or why
+    /// they cannot be observed.
     pub(crate) fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
         let mut observed = observed.to_vec();
         if self.observes_whole_values {
             observed.iter_mut().for_each(|class| class.selection = Selection::Whole);
         }
+        observed.extend_from_slice(self.observed_by_bound());
         let analysis = &self.deployment.analysis;
         let system = match self.upgrade {
             Some(_) => lowerings::lower(&Shadow::text(analysis), &observed),
@@ -166,6 +183,30 @@ impl<'a> Task<'a> {
         };
         let system = system.map_err(|found| self.refusal(found))?;
         Ok(Lowered { system, observed })
+    }
+
+    fn observed_by_bound(&self) -> &[Observed] {
+        self.bound.as_ref().map_or(&[], StateBound::observed)
+    }
+
+    /// Restricts the system of a lowered specification to the bound, if there is one.
+    fn bounded(
+        &self,
+        system: System<DifferentialProcess>,
+        lowered: &Lowered,
+    ) -> System<DifferentialProcess> {
+        match &self.bound {
+            Some(bound) => bound.restrict(system, lowered.system.messages.len()),
+            None => system,
+        }
+    }
+
+    /// The processes on a network, which make no observations but keep to the bound.
+    fn unobserved(&self, network: Network) -> Outcome<System<DifferentialProcess>> {
+        if self.bound.is_none() {
+            return Ok(self.setup(network).system(None)?.0);
+        }
+        Ok(self.observe(&[], network)?.map_err(input)?.system)
     }
 
     /// Why a specification cannot be lowered: the first diagnostic.
@@ -216,7 +257,7 @@ impl<'a> Task<'a> {
         let observations = Observations {
             schema: program.schema(),
             declared,
-            classes: system.messages.len() - declared,
+            classes: system.messages.len() - declared - self.observed_by_bound().len(),
             external,
             fair: fairness::actions(&self.reference),
             heard: BTreeSet::new(),
@@ -234,12 +275,15 @@ impl<'a> Task<'a> {
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let classifier = (!observed.is_empty()).then_some(&observations.classifier);
         let (system, filter) = setup.system(generated.as_ref())?;
-        let mut system = system.with_vacant(vacant);
+        let mut system = self.bounded(system.with_vacant(vacant), lowered);
         system.prepare(|loc, process| process.record(loc, &step_log, classifier));
         let programs = self.programs(&program, observed, &system)?;
         self.recordings.add(Recording { step_log: Arc::clone(&step_log), programs });
         let pair = generated.map(|(_, pair)| pair);
-        Ok(Observable { system, observations, step_log, pair, filter })
+        let bound = self.bound.clone();
+        let mut observable = Observable { system, observations, step_log, pair, filter, bound };
+        self.track_undelivered(&mut observable, std::iter::empty())?;
+        Ok(observable)
     }
 
     /// The same processes for walks, in a `program` of their own. They record nothing.
@@ -251,7 +295,8 @@ impl<'a> Task<'a> {
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
         let shadow = self.shadow(lowered, program);
         let upgrade = self.upgrading(shadow.as_ref());
-        Setup { program, upgrade, ..self.setup(network) }.walked_system()
+        let (system, filter) = Setup { program, upgrade, ..self.setup(network) }.walked_system()?;
+        Ok((self.bounded(system, lowered), filter))
     }
 
     fn upgrading<'s>(&'s self, shadow: Option<&'s Arc<Shadow>>) -> Option<Upgrading<'s>> {
@@ -459,6 +504,7 @@ impl<'a> Task<'a> {
         let has_cuts = !deployment.environment.cuts.is_empty() && bounds.network.waits();
         let obstacles = [
             (bounds.depth_max.is_some(), "the depth is limited"),
+            (self.bound.is_some(), READS_EACH_STATE),
             (!is_allowed, "restarts, deadlines or `copies` make the order of steps matter"),
             (has_cuts, "a cut link can lose any message"),
         ];
@@ -467,6 +513,9 @@ impl<'a> Task<'a> {
 
     /// The reason, if the runs of the deployment are not complete.
     pub(crate) fn cuts_runs(&self) -> Option<Refused> {
+        if self.bound.is_some() && self.bounds.keeping == Keeping::Possible {
+            return Some(Refused::new(BEYOND_THE_BOUND));
+        }
         (!self.deployment.configuration.only.is_empty()).then(|| Refused::new(CUT_SHORT))
     }
 
@@ -477,7 +526,7 @@ impl<'a> Task<'a> {
         states: &mut u64,
         meter: &mut dyn Meter,
     ) -> Outcome<Option<Limit>> {
-        let (system, _) = self.setup(self.bounds.network).system(None)?;
+        let system = self.unobserved(self.bounds.network)?;
         let options = self.bounds.options();
         let mut progress = |progress: &Progress| {
             *states = progress.states.max(*states);
@@ -496,7 +545,7 @@ impl<'a> Task<'a> {
         states: &mut u64,
         meter: &mut dyn Meter,
     ) -> Outcome<Result<bool, Limit>> {
-        let (system, _) = self.setup(self.bounds.merged(1)).system(None)?;
+        let system = self.unobserved(self.bounds.merged(1))?;
         let options = self.bounds.options();
         let mut progress = |progress: &Progress| meter.watch(progress);
         let mut filter = Blind::new(|_, _, _| {});
@@ -538,10 +587,11 @@ impl Observable {
     /// Checks that nothing went wrong while the processes were stepped.
     ///
     /// # Errors
-    /// If generated Rust and the interpreter differ, or a condition of `[verify.only]` faulted for
-    /// a message.
+    /// If generated Rust and the interpreter differ, a condition of `[verify.only]` faulted for a
+    /// message, or the bound had no value in a state.
     pub(crate) fn check(&self) -> Outcome {
         self.filter.iter().try_for_each(|filter| filter.check())?;
+        self.bound.iter().try_for_each(StateBound::check)?;
         match self.pair.as_ref().and_then(|pair| pair.outcome().1) {
             Some(difference) => Err(VerifyError::Difference(difference)),
             None => Ok(()),

@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use evc_claims::Refused;
-use evc_interp::{Message, Messages};
-use evc_reference::{Addressed, Claim};
+use evc_interp::Message;
+use evc_reference::Claim;
 use evc_runtime::{Header, Loc, Schema};
 use evc_search::Tracking;
 
 use crate::error::Outcome;
 use crate::system::task::{Observable, Task};
+use crate::system::traffic::Undelivered;
 
 impl Task<'_> {
     /// Whether the head of a claim has `m'undelivered`.
@@ -20,7 +21,11 @@ impl Task<'_> {
 
     /// Says why no search knows the undelivered messages that a claim reads, if none does.
     pub(crate) fn obstacle_to_undelivered(&self, claim: Claim) -> Option<Refused> {
-        let headers = self.reference.undelivered_headers(claim);
+        self.obstacle_to_tracking(&self.reference.undelivered_headers(claim))
+    }
+
+    /// Says why no search knows the undelivered messages with some headers, if none does.
+    pub(crate) fn obstacle_to_tracking(&self, headers: &BTreeSet<Header>) -> Option<Refused> {
         if !headers.is_empty() && self.upgrade.is_some() {
             let reason = "the two versions of an upgrade may have different messages, so evc \
                           does not count the undelivered ones";
@@ -34,14 +39,28 @@ impl Task<'_> {
         )))
     }
 
-    /// Lets the states of a system know the undelivered messages that some claims read.
+    /// Returns the headers of the undelivered messages that the bound reads.
+    pub(crate) fn headers_of_bound(&self) -> BTreeSet<Header> {
+        self.bound.iter().flat_map(|bound| bound.undelivered_headers()).cloned().collect()
+    }
+
+    /// Returns the undelivered messages that the bound reads, at the beginning of a run.
+    pub(crate) fn traffic_for_bound(&self) -> Outcome<Undelivered> {
+        let schema = self.plain.schema();
+        let first = self.deployment.messages(&schema)?;
+        let mut traffic = Undelivered::new(self.headers_of_bound(), schema, first);
+        traffic.begin(&self.deployment.config.internal().collect::<Vec<Loc>>());
+        Ok(traffic)
+    }
+
+    /// Lets the states of a system know the undelivered messages that the bound or some claims read.
     pub(crate) fn track_undelivered(
         &self,
         observable: &mut Observable,
         claims: impl Iterator<Item = Claim>,
     ) -> Outcome {
-        let headers: BTreeSet<Header> =
-            claims.flat_map(|claim| self.reference.undelivered_headers(claim)).collect();
+        let mut headers = self.headers_of_bound();
+        headers.extend(claims.flat_map(|claim| self.reference.undelivered_headers(claim)));
         if headers.is_empty() {
             return Ok(());
         }
@@ -55,16 +74,4 @@ impl Task<'_> {
         observable.system = observable.system.clone().with_tracking(tracking);
         Ok(())
     }
-}
-
-/// Returns some undelivered messages as the definition of the language represents them, sorted.
-pub(crate) fn addressed(undelivered: &[(Loc, Message)], schema: &Messages) -> Vec<Addressed> {
-    let addressed = |(to, msg): &(Loc, Message)| Addressed {
-        to: *to,
-        header: schema.header(msg).clone(),
-        body: schema.body(msg),
-    };
-    let mut all: Vec<Addressed> = undelivered.iter().map(addressed).collect();
-    all.sort();
-    all
 }

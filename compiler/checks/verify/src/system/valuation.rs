@@ -50,23 +50,35 @@ impl Valuation {
         &self.values[index.expect("the process observes the invariant")]
     }
 
-    /// Takes the values after an event out of its sends.
+    /// Takes the values after an event out of its sends. A change leaves an observation there.
     pub(crate) fn update(self: &mut Arc<Self>, fx: &mut Effects<Message>) {
+        for number in self.take_values(fx) {
+            fx.send(
+                self.node,
+                Message { index: Some(number), body: Value::Unit, authentic: false },
+            );
+        }
+    }
+
+    /// Takes the values after an event out of its sends. Returns the numbers of the observations
+    /// whose values have changed.
+    pub(crate) fn take_values(self: &mut Arc<Self>, fx: &mut Effects<Message>) -> Vec<u32> {
+        let mut changed = Vec::new();
         let mut sends: Vec<_> = fx.drain().collect();
         for at in 0..self.values.len() {
             for binder in 0..self.values[at].len() {
                 let (invariant, first_number) = &self.invariants[at];
-                let index = Some(first_number + binder as u32);
-                let observed = sends.extract_if(.., |send| send.msg.index == index);
+                let number = first_number + binder as u32;
+                let observed = sends.extract_if(.., |send| send.msg.index == Some(number));
                 let observed = observed.map(|send| send.msg.body).collect();
                 let values = invariant.read(binder, self.node, observed);
                 if values != self.values[at][binder] {
                     Arc::make_mut(self).values[at][binder] = values;
-                    let msg = Message { index, body: Value::Unit, authentic: false };
-                    sends.push(Send { delay_ms: 0, to: self.node, msg });
+                    changed.push(number);
                 }
             }
         }
         sends.into_iter().for_each(|Send { delay_ms, to, msg }| fx.send_after(delay_ms, to, msg));
+        changed
     }
 }

@@ -52,6 +52,7 @@ impl Configuration {
         let mut claims: Vec<&str> = suite.claims.iter().map(|claim| &*claim.text).collect();
         claims.sort_unstable();
         lines.extend(claims.iter().map(|claim| format!("claim {claim}")));
+        lines.extend(suite.bound.iter().map(|bound| format!("bound {}", bound.text)));
         // A part of a search runs no scenario.
         for expectation in suite.expectations.iter().flatten() {
             lines.push(format!(

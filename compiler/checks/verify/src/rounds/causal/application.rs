@@ -48,7 +48,7 @@ pub(crate) fn without_application(
             if obstacles.get(&claim.claim) == Some(&None) {
                 continue;
             }
-            let mut search = Search::new(task, observable.clone(), claim.clone());
+            let mut search = Search::new(task, observable.clone(), claim.clone())?;
             let found = search.find_application(states_max, meter);
             observable.check()?;
             if found == Ok(true) {
@@ -68,9 +68,8 @@ impl Search<'_> {
         states_max: u64,
         meter: &mut dyn Meter,
     ) -> Result<bool, Refused> {
-        let state = self.observable.system.initial().clone();
-        let mut residual = self.claim.violation.automaton.formula;
-        self.nodes.insert(Node { state, residual, colours: BTreeMap::new() });
+        let mut residual = self.first.residual;
+        self.nodes.insert(self.first.clone());
         let mut branch_points =
             BTreeMap::from([(residual, vec![BranchPoint { node: 0, tried: 0 }])]);
         let mut rng = Rng::new(0);
@@ -121,7 +120,7 @@ impl Search<'_> {
     /// tried. The order of the choices is random, but failures and lies come last.
     fn successors_in_turn(&mut self, at: usize, turn: usize) -> Result<Option<Vec<Node>>, Refused> {
         let node = self.nodes[at].clone();
-        let choices = self.observable.system.choices(&node.state);
+        let choices = self.choices(&node);
         let mut rng = Rng::new(at as u64);
         let is_failure =
             |choice: &_| !matches!(choice, Choice::Boot(_) | Choice::Deliver(_) | Choice::Act(..));

@@ -1,12 +1,13 @@
-//! Follows the undelivered messages that the claims of a mixed run read.
+//! Follows the undelivered messages along a single run.
 
 use std::collections::BTreeSet;
 
 use evc_interp::{Message, Messages};
+use evc_reference::Addressed;
 use evc_runtime::{Header, Loc, Schema, Send};
 
 /// The messages with some headers that were sent in a run and have not arrived.
-pub(super) struct Undelivered {
+pub(crate) struct Undelivered {
     headers: BTreeSet<Header>,
     schema: Messages,
     /// The first messages of the configuration.
@@ -14,11 +15,11 @@ pub(super) struct Undelivered {
     /// The honest nodes of the current run.
     nodes: Vec<Loc>,
     /// The messages with their receivers, sorted.
-    pub(super) messages: Vec<(Loc, Message)>,
+    pub(crate) messages: Vec<(Loc, Message)>,
 }
 
 impl Undelivered {
-    pub(super) fn new(
+    pub(crate) fn new(
         headers: BTreeSet<Header>,
         schema: Messages,
         first: Vec<(Loc, Message)>,
@@ -27,7 +28,7 @@ impl Undelivered {
     }
 
     /// Begins a run of some nodes.
-    pub(super) fn begin(&mut self, nodes: &[Loc]) {
+    pub(crate) fn begin(&mut self, nodes: &[Loc]) {
         nodes.clone_into(&mut self.nodes);
         self.messages = self.first.iter().filter_map(|(to, msg)| self.tracked(*to, msg)).collect();
         self.messages.sort();
@@ -35,7 +36,7 @@ impl Undelivered {
 
     /// Follows a step in which the node at `loc` has handled `msg`, or one that is not tracked.
     /// Returns whether the undelivered messages may have changed.
-    pub(super) fn follow(
+    pub(crate) fn follow(
         &mut self,
         loc: Loc,
         msg: Option<&Message>,
@@ -57,7 +58,7 @@ impl Undelivered {
     }
 
     /// Whether a claim reads the undelivered copies of a message.
-    pub(super) fn tracks(&self, msg: &Message) -> bool {
+    pub(crate) fn tracks(&self, msg: &Message) -> bool {
         !self.headers.is_empty() && self.headers.contains(self.schema.header(msg))
     }
 
@@ -66,4 +67,16 @@ impl Undelivered {
         let is_tracked = self.tracks(msg) && self.nodes.contains(&to);
         is_tracked.then(|| (to, Message { authentic: false, ..msg.clone() }))
     }
+}
+
+/// Returns some undelivered messages as the definition of the language represents them, sorted.
+pub(crate) fn addressed(undelivered: &[(Loc, Message)], schema: &Messages) -> Vec<Addressed> {
+    let addressed = |(to, msg): &(Loc, Message)| Addressed {
+        to: *to,
+        header: schema.header(msg).clone(),
+        body: schema.body(msg),
+    };
+    let mut all: Vec<Addressed> = undelivered.iter().map(addressed).collect();
+    all.sort();
+    all
 }
