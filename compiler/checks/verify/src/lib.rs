@@ -113,6 +113,7 @@ pub use confirm::built::{Exercised, confirm_built, confirm_remote};
 pub use confirm::confirmation::Confirmed;
 pub use confirm::counterexample::{End, Found, Length, Stall};
 pub use confirm::cover::{Cover, SearchedSteps, Transition, searched_steps};
+pub use confirm::ends::Ends;
 pub use confirm::lockstep::{Difference, Miscompilation};
 pub use confirm::replay::Replayed;
 pub use error::{Conflict, Outcome, VerifyError};
