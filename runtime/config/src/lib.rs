@@ -76,7 +76,7 @@ pub use document::{
 };
 pub use failures::{Cuts, Failures, Order, Recoveries, Selection};
 pub use places::{Location, NAME_BYTES_MAX, Places, Signer, hexadecimal};
-pub use suite::{Expectation, Expected, Scenario, Suite};
+pub use suite::{Expectation, Expected, ExpectedGoal, Scenario, Suite};
 pub use tables::{Reader, SECTIONS, read};
 pub use text::{Text, Word};
 pub use verify::{Byzantine, Limits, Verify};

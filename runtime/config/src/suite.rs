@@ -13,6 +13,8 @@ pub struct Suite {
     pub expectations: Option<Vec<Expectation>>,
     /// The tables below `[verify.scenarios]`, in the order of the file.
     pub scenarios: Vec<Scenario>,
+    /// The entries of all these tables that expect `reached` or `unreachable`.
+    pub goals: Vec<ExpectedGoal>,
 }
 
 impl Suite {
@@ -44,7 +46,26 @@ pub struct Expectation {
     pub verdict: Expected,
 }
 
-/// A verdict that a configuration can expect.
+/// The result that the search for a goal has to have. A goal is a name that `--reach` takes.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ExpectedGoal {
+    /// The scenario that expects it; `None` for `[verify.expect]`.
+    pub scenario: Option<String>,
+    /// The name of the goal.
+    pub name: Word,
+    /// Whether some run has to reach it. Otherwise no run may.
+    pub is_reached: bool,
+}
+
+impl ExpectedGoal {
+    /// The word for a result, in configurations and in reports.
+    pub fn word(is_reached: bool) -> &'static str {
+        if is_reached { "reached" } else { "unreachable" }
+    }
+}
+
+/// A verdict that a configuration can expect of a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expected {
     /// No run violates the claim, and it applies to some run.

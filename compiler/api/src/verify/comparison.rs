@@ -1,11 +1,11 @@
 //! The comparison of the verdicts of a verification with those that its configuration expects.
 
 use evc_base::{counted, joined};
-use evc_config::Expected;
+use evc_config::{Expected, ExpectedGoal};
 use evc_verify::Status;
 
 use super::case::Case;
-use super::omissions::weakest_status;
+use super::omissions::{self, weakest_status};
 use super::selection::Expectation;
 use super::text::verdict_name;
 use crate::answer::Answer;
@@ -20,11 +20,33 @@ pub(super) struct Comparison {
 }
 
 impl Comparison {
-    /// Compares the verdicts of some searches with those that are expected of their claims. Unless
-    /// an expectation is refuted, the list of what the searches have left out decides.
-    pub(super) fn of(expectations: &[Expectation], cases: &[Case], left_out: &LeftOut) -> Self {
+    /// Compares the verdicts of some searches with those that are expected of their claims and
+    /// goals. Unless an expectation is refuted, the list of what was left out decides.
+    pub(super) fn of(
+        expectations: &[Expectation],
+        goals: &[ExpectedGoal],
+        cases: &[Case],
+        left_out: &LeftOut,
+    ) -> Self {
         let mut refuted = Vec::new();
         let mut undecided = Vec::new();
+        for ExpectedGoal { name, is_reached, .. } in goals {
+            let name = &name.text;
+            let mut searches = cases.chunk_by(|one, other| one.goal == other.goal);
+            let own = searches.find(|cases| cases[0].goal.as_ref() == Some(name));
+            let expected = ExpectedGoal::word(*is_reached);
+            match omissions::answer(own.expect("each selected goal has a search")) {
+                Answer::Unknown => {
+                    undecided
+                        .push(format!("the search has not decided whether `{name}` is {expected}"));
+                }
+                answer if (answer == Answer::Yes) == *is_reached => {}
+                Answer::Yes | Answer::No => {
+                    let found = ExpectedGoal::word(!is_reached);
+                    refuted.push(format!("`{name}` is `{found}`, not `{expected}`"));
+                }
+            }
+        }
         for Expectation { claim, name, verdict } in expectations {
             let status = weakest_status(cases, *claim);
             let found = verdict_name(status);
@@ -47,7 +69,7 @@ impl Comparison {
         }
         if left_out.answer() == Answer::Yes {
             assert!(undecided.is_empty(), "the list has each claim that is undecided");
-            return Self::new(Answer::Yes, "as expected", vec![summary(expectations)]);
+            return Self::new(Answer::Yes, "as expected", vec![summary(expectations, goals)]);
         }
         if undecided.is_empty() {
             let open = left_out.omissions().iter().filter(|it| it.answer() != Answer::Yes);
@@ -75,11 +97,14 @@ fn failure_without_claim(case: &Case) -> Option<&'static str> {
 }
 
 /// The verdicts in a few words. The claims that hold are only counted.
-fn summary(expectations: &[Expectation]) -> String {
+fn summary(expectations: &[Expectation], goals: &[ExpectedGoal]) -> String {
     let others = expectations.iter().filter(|it| it.verdict != Expected::Held);
     let mut parts: Vec<_> =
         others.map(|it| format!("`{}` {}", it.name, it.verdict.words())).collect();
     let held = expectations.len() - parts.len();
+    let result =
+        |it: &ExpectedGoal| format!("`{}` {}", it.name.text, ExpectedGoal::word(it.is_reached));
+    parts.extend(goals.iter().map(result));
     parts.extend((held > 0).then(|| format!("{} held", counted(held as u64, "claim"))));
     joined(&parts)
 }

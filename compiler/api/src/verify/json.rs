@@ -27,6 +27,8 @@ struct Verification<'a> {
 #[derive(Serialize)]
 pub(crate) struct Search<'a> {
     liars: Vec<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    goal: Option<&'a str>,
     answer: Answer,
     #[serde(flatten)]
     verdict: Verdict,
@@ -149,6 +151,7 @@ impl Case {
         };
         Search {
             liars: self.liars().iter().map(|liar| liar.name()).collect(),
+            goal: self.goal.as_deref(),
             answer: self.answer(),
             verdict: Verdict::of(&self.last_line()),
             states: coverage.states,

@@ -1,6 +1,6 @@
 //! Lists what the searches for some claims have left out, and decides which of it is accepted.
 
-use evc_config::Expected;
+use evc_config::{Expected, ExpectedGoal};
 use evc_reference::Claim;
 use evc_search::{Faults, Limit};
 use evc_verify::{Conclusion, Judgement, Scope, Status};
@@ -19,14 +19,14 @@ pub(super) enum Demand<'a> {
     AllRuns,
     /// The claims have to hold in the number of random runs that the user has asked for.
     Sample,
-    /// The claims have to get these verdicts.
-    Verdicts(&'a [Expectation]),
+    /// The claims have to get these verdicts. Other searches look for the goals.
+    Verdicts { expectations: &'a [Expectation], goals: &'a [ExpectedGoal] },
 }
 
 impl Demand<'_> {
     /// Whether the configuration expects this verdict on a claim.
     fn expects(self, claim: Claim, verdict: &str) -> bool {
-        let Self::Verdicts(expectations) = self else { return false };
+        let Self::Verdicts { expectations, .. } = self else { return false };
         expectations.iter().any(|it| it.claim == claim && it.verdict.words() == verdict)
     }
 
@@ -91,7 +91,7 @@ fn add_undecided_claims(left_out: &mut LeftOut, cases: &[Case], demand: Demand<'
         let status = weakest_status(cases, *claim);
         let verdict = verdict_name(status);
         let is_expected = demand.expects(*claim, verdict);
-        let is_unexpected = matches!(demand, Demand::Verdicts(_)) && !is_expected;
+        let is_unexpected = matches!(demand, Demand::Verdicts { .. }) && !is_expected;
         let is_listed = match status {
             // The list has the missing runs, which explain this verdict.
             Status::Covered => !lacks_runs || is_unexpected,
@@ -154,7 +154,7 @@ fn add_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
 fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
     let Case { scope, reference, findings, .. } = case;
     let conclusion = findings.conclusion();
-    let has_expectations = matches!(demand, Demand::Verdicts(_));
+    let has_expectations = matches!(demand, Demand::Verdicts { .. });
     let shows_only_faults = conclusion == Conclusion::Verified && findings.claims.is_empty();
     if scope.bounds.faults == Faults::Allowed {
         let omission =
@@ -164,11 +164,13 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
     // A specification without claims may be checked only for faults. But if it defines propositions
     // or is a test, the user has probably forgotten the claims.
     if shows_only_faults {
-        let unclaimed = reference.unclaimed();
+        let goals = if let Demand::Verdicts { goals, .. } = demand { goals } else { &[] };
+        let mut unclaimed = reference.unclaimed();
+        unclaimed.retain(|name| goals.iter().all(|goal| goal.name.text != *name));
         if !unclaimed.is_empty() {
             let reason = "a `guarantee` is missing";
             left_out.add(Omission::named(OmissionKind::Claim, unclaimed, reason));
-        } else if has_expectations {
+        } else if has_expectations && goals.is_empty() {
             let reason = "nothing is claimed";
             left_out.add(Omission::described(OmissionKind::Claim, "all claims", reason));
         }

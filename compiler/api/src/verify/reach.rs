@@ -1,7 +1,8 @@
 //! The goal of a search for a shortest run in which something happens.
 
-use evc_base::joined;
+use evc_base::{Diagnostic, codes, joined};
 use evc_claims::Automaton;
+use evc_config::{ExpectedGoal, Word};
 use evc_hir::Hir;
 use evc_reference::judge::Violation;
 use evc_reference::{Claim, Reference};
@@ -26,6 +27,25 @@ pub fn goal(hir: &mut Hir, name: &str) -> Result<Claim> {
         };
         Error::input(format!("cannot search for this: {error}")).help(help)
     })
+}
+
+/// Returns the error for an expectation whose name is not that of a goal.
+pub fn error_in_expectation(hir: &Hir, expected: &ExpectedGoal) -> Option<Diagnostic> {
+    let Word { text: name, span } = &expected.name;
+    let error = never(&mut hir.clone(), name).err()?;
+    let usual = "name a condition, a definition of type `Prop`, a class or a message";
+    let help = match &error {
+        NoGoal::Unknown { known, .. } => suggestion(name, known, usual),
+        NoGoal::Property(_) => format!("write `{name} = \"held\"` or `{name} = \"violated\"`"),
+        NoGoal::Other { .. } => usual.to_owned(),
+    };
+    let found = Diagnostic::error(codes::CONFIG_SYNTAX, *span, error.to_string());
+    Some(found.here(format!("cannot be `{}`", ExpectedGoal::word(expected.is_reached))).help(help))
+}
+
+/// Whether `--reach` takes a name.
+pub fn is_goal(hir: &Hir, name: &str) -> bool {
+    never(&mut hir.clone(), name).is_ok()
 }
 
 /// Refuses a goal that later events can undo: no run reaches it for good.

@@ -4,7 +4,7 @@ use std::fmt;
 
 use evc_chart::Palette;
 use evc_chart::sequence::Chart;
-use evc_config::Expected;
+use evc_config::{Expected, ExpectedGoal};
 use evc_runtime::trace::Trace;
 use evc_search::{Coverage, Limit, Network};
 
@@ -55,8 +55,8 @@ impl Report {
     }
 
     /// The searches with one set of liars each, up to the first that decides the question. Without
-    /// liars, there is one. Each claim that is expected to be violated has further ones, which come
-    /// first.
+    /// liars, there is one. Each expected goal, and each claim that is expected to be violated, has
+    /// further ones, which come first.
     pub fn cases(&self) -> &[Case] {
         &self.cases
     }
@@ -71,10 +71,11 @@ impl Report {
         self.cases.into_iter().next().expect("there is a set of liars, which may be empty")
     }
 
-    /// Lets the answer say whether the claims have these verdicts.
-    pub(super) fn compare(&mut self, expectations: &[Expectation]) {
-        let comparison = Comparison::of(expectations, &self.cases, &self.left_out);
-        let is_usual = expectations.iter().all(|it| it.verdict == Expected::Held);
+    /// Lets the answer say whether the claims and the goals have these verdicts.
+    pub(super) fn compare(&mut self, expectations: &[Expectation], goals: &[ExpectedGoal]) {
+        let comparison = Comparison::of(expectations, goals, &self.cases, &self.left_out);
+        let is_usual =
+            goals.is_empty() && expectations.iter().all(|it| it.verdict == Expected::Held);
         if !is_usual || comparison.answer != omissions::answer(&self.cases) {
             self.comparison = Some(comparison);
         }

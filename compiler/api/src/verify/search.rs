@@ -14,7 +14,7 @@ use super::lemmas::ProofFile;
 use super::omissions::{self, Demand};
 use super::report::Report;
 use super::selection::Selection;
-use super::settings::{Engine, Settings, scope};
+use super::settings::{Engine, Question, Settings, Task, scope};
 use crate::advice;
 use crate::deployment::Deployment;
 use crate::error::{Diagnostics, Error, Result};
@@ -122,7 +122,7 @@ fn search_cases(
         let advice = trace.map(|trace| read_advice(trace, deployment, &mut task.scope, host));
         let advice = advice.transpose()?;
         let supervisor = host.supervisor(&task.scope.bounds);
-        let search = |scope: Scope, wanted: Option<&[Claim]>| -> Result<Case> {
+        let search = |task: &Task, scope: Scope, wanted: Option<&[Claim]>| -> Result<Case> {
             supervisor.resume();
             let reference = scope.deployment.reference()?;
             let mut claims = task.claims(&reference)?;
@@ -146,15 +146,23 @@ fn search_cases(
             let upgrade = settings.upgrade.clone();
             Ok(Case { scope, reference, findings, goal, upgrade, is_last: false })
         };
-        let demand = selected.expectations().map_or(Demand::AllRuns, Demand::Verdicts);
+        let goals = &selected.goals[..];
+        let verdicts = |expectations| Demand::Verdicts { expectations, goals };
+        let demand = selected.expectations().map_or(Demand::AllRuns, verdicts);
         let sets_of_liars = task.scope.liars.len();
-        let searches = selected.searches();
+        let mut goal_tasks = Vec::new();
+        for goal in goals {
+            let question = Question::Reach(goal.name.text.clone());
+            goal_tasks.push(Settings { question, ..settings.clone() }.resolve(deployment, host)?);
+        }
+        let mut searches: Vec<_> = goal_tasks.iter().map(|task| (task, None)).collect();
+        searches.extend(selected.searches().into_iter().map(|wanted| (&task, wanted)));
         let mut left_out = selected.left_out.clone();
         let mut cases = Vec::new();
-        for (number, wanted) in (1..).zip(&searches) {
+        for (number, (task, wanted)) in (1..).zip(&searches) {
             let mut same_claims = Vec::new();
             for scope in task.scope.cases() {
-                let mut case = search(scope, wanted.as_deref())?;
+                let mut case = search(task, scope, wanted.as_deref())?;
                 let ends_search = case.is_decisive() || same_claims.len() + 1 == sets_of_liars;
                 case.is_last = ends_search && number == searches.len();
                 show(&case)?;
@@ -169,7 +177,7 @@ fn search_cases(
         let scenario = selection.scenario().map(str::to_owned);
         let mut report = Report { cases, sets_of_liars, scenario, comparison: None, left_out };
         if let Some(expectations) = selected.expectations() {
-            report.compare(expectations);
+            report.compare(expectations, goals);
         }
         Ok(report)
     })

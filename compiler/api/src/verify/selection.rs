@@ -3,10 +3,11 @@
 use std::path::Path;
 
 use evc_base::{Diagnostic, codes};
-use evc_config::{Expected, Scenario, Suite, Word};
+use evc_config::{Expected, ExpectedGoal, Scenario, Suite, Word};
 use evc_driver::config::Override;
 use evc_reference::{Claim, NoClaim, Reference};
 
+use super::reach;
 use super::settings::{Question, Settings};
 use crate::deployment::{Deployment, read};
 use crate::error::{Diagnostics, Error, Result, claim_help};
@@ -46,6 +47,10 @@ pub(super) struct Selected {
     pub settings: Settings,
     /// The claims, each with the verdict that it has to get; `None` for all claims.
     pub claims: Option<Vec<Expectation>>,
+    /// The goals, each with the result that its search has to have.
+    pub goals: Vec<ExpectedGoal>,
+    /// Whether it is a scenario, which checks nothing but what it names.
+    is_scenario: bool,
     /// The other claims.
     pub left_out: LeftOut,
     /// Whether the configuration states these verdicts.
@@ -68,10 +73,10 @@ impl Selection {
         let is_checked =
             |name: &String| matches!(&settings.question, Question::Claims(it) if it.contains(name));
         let is_named = |name: &String| self.only.contains(name) || is_checked(name);
-        let is_selected =
-            |it: &evc_config::Expectation| self.only.is_empty() || is_named(&it.claim.text);
+        let is_selected = |it: &evc_config::Expectation| is_named(&it.claim.text);
         let all = deployment.configuration.suite.scenarios.iter();
-        let wanted = all.filter(|scenario| scenario.expectations.iter().any(is_selected));
+        let wanted =
+            all.filter(|it| self.only.is_empty() || it.expectations.iter().any(is_selected));
         wanted.map(|scenario| Self { scenario: Some(scenario.clone()), ..self.clone() }).collect()
     }
 
@@ -86,6 +91,8 @@ impl Selection {
             deployment: None,
             settings: settings.clone(),
             claims: None,
+            goals: Vec::new(),
+            is_scenario: self.scenario.is_some(),
             left_out: LeftOut::default(),
             is_test: false,
         };
@@ -126,6 +133,16 @@ impl Selection {
             };
             selected.left_out.add(Omission::named(OmissionKind::Claim, [name], reason).accepted());
         }
+        let goals = suite.goals.iter().filter(|it| it.scenario.as_deref() == self.scenario());
+        for goal in goals.filter(|_| is_suite) {
+            if self.only.is_empty() {
+                selected.goals.push(goal.clone());
+            } else {
+                let name = &goal.name.text;
+                let omission = Omission::named(OmissionKind::Claim, [name], Self::OTHERS_SELECTED);
+                selected.left_out.add(omission.accepted());
+            }
+        }
         selected.claims = Some(expectations);
         selected.is_test = is_suite;
         selected.settings.question = Question::Claims(named);
@@ -156,7 +173,9 @@ impl Selected {
                 others.push(*claim);
             }
         }
-        if searches.is_empty() || !others.is_empty() {
+        // A search for a goal allows faults. So without claims, one search still looks for those.
+        let has_only_goals = self.is_scenario && !self.goals.is_empty();
+        if searches.is_empty() && !has_only_goals || !others.is_empty() {
             searches.push(Some(others));
         }
         searches
@@ -168,8 +187,8 @@ impl Selected {
     }
 }
 
-/// Checks that each name in a suite is that of a claim or a proposition, and that the list `claims`
-/// leaves out no claim of `[verify.expect]`.
+/// Checks that each name in a suite is that of a claim, a proposition or a goal, as its verdict
+/// requires, and that the list `claims` leaves out no claim of `[verify.expect]`.
 fn check_names(suite: &Suite, reference: &Reference, deployment: &Deployment) -> Result {
     let tables = suite.expectations.iter().chain(suite.scenarios.iter().map(|it| &it.expectations));
     let error = |claim: &Word| {
@@ -177,8 +196,20 @@ fn check_names(suite: &Suite, reference: &Reference, deployment: &Deployment) ->
         let found = Diagnostic::error(codes::CONFIG_SYNTAX, claim.span, error.to_string());
         Some(found.here("not a claim").help(claim_help(&error)))
     };
-    let names = suite.claims.iter().chain(tables.flatten().map(|it| &it.claim));
-    let mut errors: Vec<_> = names.filter_map(error).collect();
+    let hir = &deployment.analysis.hir;
+    let mut errors: Vec<_> = suite.claims.iter().filter_map(error).collect();
+    for evc_config::Expectation { claim, verdict } in tables.flatten() {
+        let name = &claim.text;
+        if reference.claim(name).is_err() && reach::is_goal(hir, name) {
+            let message = format!("`{name}` is something that happens in a run, not a claim");
+            let found = Diagnostic::error(codes::CONFIG_SYNTAX, claim.span, message);
+            let help = format!("write `{name} = \"reached\"` or `{name} = \"unreachable\"`");
+            errors.push(found.here(format!("cannot be `{}`", verdict.words())).help(help));
+        } else {
+            errors.extend(error(claim));
+        }
+    }
+    errors.extend(suite.goals.iter().filter_map(|goal| reach::error_in_expectation(hir, goal)));
     for evc_config::Expectation { claim, .. } in suite.expectations.iter().flatten() {
         let name = &claim.text;
         let is_listed = suite.claims.is_empty() || suite.claims.iter().any(|it| it.text == *name);

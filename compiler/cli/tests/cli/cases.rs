@@ -66,6 +66,7 @@ evc_tests::test_each! {
     deadlines,
     delayed_answers,
     expectations,
+    expected_goals,
     false_parts,
     following,
     foreign_states,

@@ -5,8 +5,24 @@ use evc_base::alternatives;
 use super::{Tables, key, parameter};
 use crate::failures::Failures;
 use crate::fields::{Field, Read, Table, missing_key};
-use crate::suite::{Expectation, Expected, Scenario};
+use crate::suite::{Expectation, Expected, ExpectedGoal, Scenario};
 use crate::text::Word;
+
+/// A value in a table `expect`.
+#[derive(Clone, Copy)]
+enum Verdict {
+    OfClaim(Expected),
+    OfGoal { is_reached: bool },
+}
+
+impl Verdict {
+    fn words(self) -> &'static str {
+        match self {
+            Self::OfClaim(verdict) => verdict.words(),
+            Self::OfGoal { is_reached } => ExpectedGoal::word(is_reached),
+        }
+    }
+}
 
 impl Tables {
     /// Reads the list `claims`, and the tables `expect` and `scenarios`, within `[verify]`.
@@ -14,7 +30,7 @@ impl Tables {
         let names = self.found.optional(verify, "claims", elements_of_claims).unwrap_or_default();
         self.document.suite.claims =
             names.into_iter().filter_map(|name| self.found.keep(claim_name(name))).collect();
-        self.document.suite.expectations = self.expectations(verify, "verify");
+        self.document.suite.expectations = self.expectations(verify, "verify", None);
         let all = self.found.optional(verify, "scenarios", |it| it.table("verify.scenarios.NAME"));
         self.each(all.map_or(Vec::new(), |table| table.fields), Self::scenario);
     }
@@ -35,20 +51,37 @@ impl Tables {
             name: field.key.to_owned(),
             with: with.into_iter().flat_map(|table| table.fields).filter_map(value).collect(),
             failures: self.failures(table),
-            expectations: self.expectations(table, path).into_iter().flatten().collect(),
+            expectations: self.expectations(table, path, Some(field.key)).unwrap_or_default(),
         };
         self.document.suite.scenarios.push(scenario);
         Ok(())
     }
 
-    /// Reads the table `expect` within the table at a path.
-    fn expectations(&mut self, outer: &Table<'_>, path: &str) -> Option<Vec<Expectation>> {
+    /// Reads the table `expect` within the table at a path. Adds its goals to the suite, and
+    /// returns its claims.
+    fn expectations(
+        &mut self,
+        outer: &Table<'_>,
+        path: &str,
+        scenario: Option<&str>,
+    ) -> Option<Vec<Expectation>> {
         let table =
             self.found.optional(outer, "expect", |it| it.table(&format!("{path}.expect")))?;
-        let expectation = |field| {
-            Some(Expectation { claim: key(field), verdict: self.found.keep(verdict(field))? })
-        };
-        Some(table.fields.into_iter().filter_map(expectation).collect())
+        let mut expectations = Vec::new();
+        for field in table.fields {
+            match self.found.keep(verdict(field)) {
+                Some(Verdict::OfClaim(verdict)) => {
+                    expectations.push(Expectation { claim: key(field), verdict });
+                }
+                Some(Verdict::OfGoal { is_reached }) => {
+                    let scenario = scenario.map(str::to_owned);
+                    let goal = ExpectedGoal { scenario, name: key(field), is_reached };
+                    self.document.suite.goals.push(goal);
+                }
+                None => {}
+            }
+        }
+        Some(expectations)
     }
 }
 
@@ -66,11 +99,18 @@ fn claim_name(field: Field<'_>) -> Read<Word> {
     Ok(Word { text: field.string("the name of a claim")?.into(), span: field.span })
 }
 
-fn verdict(field: Field<'_>) -> Read<Expected> {
+fn verdict(field: Field<'_>) -> Read<Verdict> {
     let written = field.string("a verdict in quotes")?;
-    Expected::ALL.into_iter().find(|verdict| verdict.words() == written).ok_or_else(|| {
-        let help =
-            alternatives(written, "verdict", "verdicts", &Expected::ALL.map(Expected::words));
+    let mut all = Vec::from(Expected::ALL.map(Verdict::OfClaim));
+    all.extend([true, false].map(|is_reached| Verdict::OfGoal { is_reached }));
+    let words: Vec<&str> = all.iter().map(|verdict| verdict.words()).collect();
+    all.into_iter().find(|verdict| verdict.words() == written).ok_or_else(|| {
+        // The most similar word may mean the opposite, as for `unreached` and `reachable`.
+        let help = if written.contains("reach") {
+            "write `reached` if some run has to reach it, or `unreachable` if no run may".to_owned()
+        } else {
+            alternatives(written, "verdict", "verdicts", &words)
+        };
         field.invalid("not a verdict", help)
     })
 }

@@ -60,6 +60,9 @@ impl Configuration {
                 expectation.verdict.words()
             ));
         }
+        for goal in suite.goals.iter().filter(|goal| goal.scenario.is_none()) {
+            lines.push(format!("expect {} reached: {}", goal.name.text, goal.is_reached));
+        }
         lines
     }
 
