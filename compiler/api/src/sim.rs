@@ -90,7 +90,7 @@ pub fn survey(
         };
         let simulation = prepared.simulation();
         let claims = || Claims::of(simulation.deployment, &settings.check, settings.no_claims);
-        let mut survey = evc_sim::survey(&simulation, system, &claims, runs)?;
+        let mut survey = evc_sim::survey(&simulation, system, &claims, settings.no_claims, runs)?;
         survey.skips_claims = omissions::skips_claims(deployment, settings.no_claims);
         let worst = survey.worst.as_ref().map(|worst| prepared.simulate(worst.seed)).transpose()?;
         let network = settings.network.as_ref().map(|_| format!("{:?}", simulation.environment));

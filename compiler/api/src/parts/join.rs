@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::counted;
+use evc_deployment::reached::Reached;
 use evc_driver::Files;
 use evc_sim::{Counterexample, Survey};
 use serde::{Deserialize, Serialize};
@@ -43,6 +44,7 @@ pub struct Sum {
     pub left_out: LeftOut,
     /// The number of parts that have reported.
     pub parts: usize,
+    reached: Reached,
 }
 
 impl Sum {
@@ -54,6 +56,8 @@ impl Sum {
             summary: &'a str,
             parts: usize,
             seed: Option<u64>,
+            #[serde(skip_serializing_if = "Reached::is_empty")]
+            reached: &'a Reached,
         }
         let Joined { answer, text, worst } = &self.joined;
         let verdict = match answer {
@@ -63,7 +67,7 @@ impl Sum {
         };
         let summary = text.lines().next().expect("the text begins with the number of parts");
         let seed = worst.as_ref().map(|run| run.seed);
-        let details = Details { verdict, summary, parts: self.parts, seed };
+        let details = Details { verdict, summary, parts: self.parts, seed, reached: &self.reached };
         json::line("join", *answer, &self.left_out, &details)
     }
 }
@@ -216,7 +220,12 @@ pub fn sum(files: &dyn Files, paths: &[String]) -> Result<Sum> {
     let answer = if sum.worst().is_some() { Answer::No } else { left_out.answer() };
     let stall = if let Results::Mixed(tally) = &sum { tally.stall.as_ref() } else { None };
     let joined = Joined { answer, text: head + &body, worst: sum.worst().or(stall).cloned() };
-    Ok(Sum { joined, left_out, parts: reported })
+    let reached = match sum {
+        Results::Runs(survey) => survey.reached,
+        Results::Search(_) => Reached::default(),
+        Results::Mixed(tally) => tally.reached,
+    };
+    Ok(Sum { joined, left_out, parts: reported, reached })
 }
 
 /// Reads the reports in some files, whose other lines are ignored. A file without any report is

@@ -1,6 +1,7 @@
 //! The results of mixed runs, in the form in which `evc join` adds them up.
 
 use evc_base::counted;
+use evc_deployment::reached::Reached;
 use evc_runtime::trace::Trace;
 use evc_sim::Counterexample;
 use evc_verify::{Findings, RunCounts, Status};
@@ -18,6 +19,9 @@ pub struct MixedTally {
     judged: u64,
     /// Whether the runs answer the question unless they find something, as those of `evc sim` do.
     suffices: bool,
+    /// The conditions and the handlers that the runs have reached. Older parts lack them.
+    #[serde(default, skip_serializing_if = "Reached::is_empty")]
+    pub(super) reached: Reached,
     /// The shortest run with a violation or a fault.
     pub worst: Option<Counterexample>,
     /// The beginning of the shortest run that seems to stall.
@@ -29,7 +33,7 @@ impl MixedTally {
     pub fn of(report: &Report, answer: Answer) -> Self {
         let mut sum = Self { suffices: answer == Answer::Yes, ..Self::default() };
         for case in report.cases() {
-            let Findings { mixed, found, seed, stall, claims, .. } = &case.findings;
+            let Findings { mixed, found, seed, stall, claims, reached, .. } = &case.findings;
             let RunCounts { runs, steps, calm, judged } = mixed.expect("the runs are mixed");
             let run = |trace: &Trace, seed| Counterexample {
                 events: trace.summary().events,
@@ -42,6 +46,7 @@ impl MixedTally {
                 calm,
                 judged,
                 suffices: claims.iter().all(|judgement| judgement.status == Status::Covered),
+                reached: reached.clone(),
                 worst: found.as_ref().zip(*seed).map(|(found, seed)| run(&found.trace, seed)),
                 stall: stall.as_ref().map(|stall| run(&stall.found.trace, stall.seed)),
             });
@@ -62,6 +67,7 @@ impl MixedTally {
         self.steps += other.steps;
         self.calm += other.calm;
         self.judged += other.judged;
+        self.reached.join(other.reached);
         self.suffices &= other.suffices;
         self.worst = Counterexample::shorter(self.worst.take(), other.worst);
         self.stall = Counterexample::shorter(self.stall.take(), other.stall);
@@ -81,6 +87,7 @@ impl MixedTally {
             (None, None) if self.suffices() => "no mixed run has a violation".to_owned(),
             (None, None) => "incomplete: no mixed run has a violation".to_owned(),
         };
-        format!("{}\n{verdict}\n", mixed_coverage(RunCounts { runs, steps, calm, judged }))
+        let coverage = mixed_coverage(RunCounts { runs, steps, calm, judged });
+        format!("{coverage}\n{}{verdict}\n", self.reached.text())
     }
 }

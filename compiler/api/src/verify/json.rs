@@ -1,5 +1,6 @@
 //! The reports of verifications as JSON. The manual describes the members.
 
+use evc_deployment::reached::Reached;
 use evc_verify::{Conclusion, Judgement, RunCounts, Stall, Status};
 use serde::Serialize;
 
@@ -48,6 +49,8 @@ pub(crate) struct Search<'a> {
     ends: Option<ends::Member>,
     #[serde(skip_serializing_if = "Option::is_none")]
     followed: Option<advice::Member>,
+    #[serde(skip_serializing_if = "Reached::is_empty")]
+    reached: &'a Reached,
     run: Option<Run>,
     #[serde(skip_serializing_if = "Option::is_none")]
     mixed: Option<Mixed>,
@@ -164,6 +167,7 @@ impl Case {
             unreached: self.unreached(),
             ends: self.ends(),
             followed: self.findings.followed.as_ref().map(advice::Member::of),
+            reached: &self.findings.reached,
             run,
             mixed: self.findings.mixed.map(|counts| self.mixed(counts)),
         }

@@ -154,6 +154,7 @@ impl Case {
             }
             runs => text.extend(runs.map(|runs| format!("beside the search: {runs}\n"))),
         }
+        text.push_str(&findings.reached.text());
         text.extend(findings.followed.iter().map(|followed| advice::line(followed) + "\n"));
         let obstacle = findings.remarks.symmetry.iter().filter(|_| self.symmetry().is_none());
         text.extend(obstacle.map(|line| format!("{line}\n")));

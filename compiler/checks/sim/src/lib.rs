@@ -10,6 +10,7 @@
 //! caller does (`chosen_lies`). A `follower` takes the steps of a trace that are still possible.
 //! `simulation` steps the processes of any `engine`, while `recording` keeps the steps.
 //! `verdicts` judges the claims on a run, and `survey` does so for many `seeds`.
+//! `reaching` counts the conditions and the handlers that these runs reach.
 
 mod adversary;
 pub mod attack;
@@ -22,6 +23,7 @@ mod follower;
 mod injection;
 mod liars;
 pub mod network;
+mod reaching;
 mod recording;
 mod replay;
 mod seeds;

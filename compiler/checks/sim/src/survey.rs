@@ -5,11 +5,13 @@ use std::ops::Range;
 use std::sync::Mutex;
 
 use evc_deployment::machines;
+use evc_deployment::reached::Reached;
 use evc_ir::System;
 use evc_reference::Verdict;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Outcome;
+use crate::reaching::Reaching;
 use crate::seeds::{self, Seeds};
 use crate::simulation::{Run, Simulation};
 use crate::verdicts::Claims;
@@ -79,6 +81,9 @@ pub struct Survey {
     /// the counts.
     #[serde(skip)]
     refusals: BTreeMap<usize, String>,
+    /// The conditions and the handlers that the runs have reached. Older parts lack them.
+    #[serde(default, skip_serializing_if = "Reached::is_empty")]
+    pub reached: Reached,
     /// The shortest run with a violation.
     pub worst: Option<Counterexample>,
 }
@@ -147,8 +152,10 @@ impl Survey {
             assumptions,
             counts,
             refusals,
+            reached,
             worst,
         } = other;
+        self.reached.join(reached);
         for (index, reason) in refusals {
             self.add_refusal(index, reason);
         }
@@ -222,7 +229,8 @@ impl Survey {
         all.filter(|(_, count)| count.vacuous == self.runs).map(note).collect()
     }
 
-    /// The results as text: one line for the runs, and one for each claim.
+    /// The results as text: one line for the runs, those for what they have reached, and one for
+    /// each claim.
     pub fn text(&self) -> String {
         let mut text = format!("{} runs, {} events", self.runs, self.events);
         if self.faulty > 0 {
@@ -232,6 +240,7 @@ impl Survey {
             text.push_str(&format!(", {} ended by a limit", self.cut));
         }
         text.push('\n');
+        text.push_str(&self.reached.text());
         for (at, (name, count)) in self.names.iter().zip(&self.counts).enumerate() {
             let all = [
                 (count.violated, "violated"),
@@ -255,11 +264,13 @@ impl Survey {
 }
 
 /// Simulates runs on all threads, and judges the claims that `claims` returns on each. The runs
-/// have the seed of the simulation plus each number of `offsets`.
+/// have the seed of the simulation plus each number of `offsets`. It counts the runs that reach
+/// each handler, and each condition unless `skips_conditions` is true.
 pub fn survey(
     simulation: &Simulation<'_>,
     system: &System,
     claims: &(dyn Fn() -> Outcome<Option<Claims>> + Sync),
+    skips_conditions: bool,
     offsets: Range<u64>,
 ) -> Outcome<Survey> {
     const UNPOISONED: &str = "a panic of a thread ends the survey";
@@ -271,10 +282,12 @@ pub fn survey(
         let claims = claims()?;
         let program = simulation.deployment.program(system)?;
         let nodes = machines(&program, simulation.places())?;
+        let mut reaching = Reaching::new(simulation.deployment, skips_conditions)?;
         while let Some(seed) = seeds.take() {
             let simulation = Simulation { seed, ..simulation.clone() };
             let run = simulation.run(program.schema(), nodes.clone())?;
             let verdicts = claims.as_ref().map(|claims| claims.verdicts(&run)).transpose()?;
+            reaching.count(&run)?;
             let mut survey = survey.lock().expect(UNPOISONED);
             survey.add(seed, &run, &verdicts.unwrap_or_default());
             if survey.names.is_empty() {
@@ -282,6 +295,7 @@ pub fn survey(
                 survey.assumptions = claims.iter().flat_map(Claims::assumptions).collect();
             }
         }
+        survey.lock().expect(UNPOISONED).reached.join(reaching.into_reached());
         Ok(())
     };
     let first = simulation.seed.wrapping_add(offsets.start);

@@ -42,9 +42,18 @@ impl Claims {
         if only {
             claims.retain(|claim| named.contains(&reference.name(*claim)));
         }
+        Self::new(deployment, reference, claims).map(Some)
+    }
+
+    /// Some claims of a deployment.
+    pub(crate) fn new(
+        deployment: &Deployment,
+        reference: Reference,
+        claims: Vec<Claim>,
+    ) -> Outcome<Self> {
         let nodes = deployment.config.internal().collect();
         let first_messages = deployment.first_messages(&reference)?;
-        Ok(Some(Self { reference, claims, nodes, first_messages }))
+        Ok(Self { reference, claims, nodes, first_messages })
     }
 
     /// Whether the specification of a deployment claims anything.

@@ -22,6 +22,7 @@
 //! | `instrumented` | the claims, and the specification with the observations of their monitors |
 //! | `triage` | a run with an alarm, shortened and then confirmed or refuted by the definition |
 //! | `refutation` | a run in which a lemma is false, shortened |
+//! | `reaching` | the numbers of runs that reach each condition and each handler |
 //! | `block` | some runs on one thread, which share the caches of their monitors |
 //! | `series` | blocks on all threads, and their sum |
 //! | `portfolio` | the share of mixed runs in an exhaustive search |
@@ -45,6 +46,7 @@ mod monitors;
 mod patience;
 mod policy;
 mod portfolio;
+mod reaching;
 mod refutation;
 mod residual_monitor;
 mod runner;

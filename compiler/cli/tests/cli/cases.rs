@@ -149,6 +149,7 @@ evc_tests::test_each! {
     properties,
     quorums,
     quiet_omissions,
+    reached_counts,
     refined_choice,
     refined_outputs,
     replay,

@@ -8,5 +8,6 @@ mod histories;
 mod logs;
 mod proofs;
 mod rankings;
+mod reached;
 mod suites;
 pub mod verdicts;

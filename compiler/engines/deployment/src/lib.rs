@@ -32,6 +32,7 @@ mod filter;
 pub mod history;
 mod liars;
 mod nodes;
+pub mod reached;
 mod remembered;
 pub mod roles;
 mod spellings;

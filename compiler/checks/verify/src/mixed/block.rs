@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use evc_deployment::reached::Reached;
 use evc_interp::Message;
 use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Verdict};
@@ -13,6 +14,7 @@ use super::corpus::Corpus;
 use super::guide::Extent;
 use super::instrumented::{Instrumented, network};
 use super::policy::Headers;
+use super::reaching::Reaching;
 use super::refutation::Refutation;
 use super::runner::Alarm;
 use super::triage::Finding;
@@ -57,6 +59,7 @@ pub(super) enum Judged {
 #[derive(Default)]
 pub(super) struct Block {
     pub(super) counts: RunCounts,
+    pub(super) reached: Reached,
     /// The result for each claim that a monitor or the definition has tried.
     pub(super) judged: BTreeMap<Claim, Judged>,
     /// The finding that has ended the block, with the origin of its run.
@@ -84,6 +87,8 @@ impl Block {
         // A prefix has a meaning only for the program that has made it.
         let mut has_first_program = true;
         let mut worker = Worker::new(task, instrumented, mixing.calm_steps)?;
+        let counted = instrumented.counted.as_ref();
+        let mut reaching = counted.map(|counted| Reaching::new(task, counted)).transpose()?;
         let mut candidates = [Vec::new(), Vec::new()];
         for number in numbers.take_while(|_| is_wanted()) {
             let seed = mixing.seed.wrapping_add(number.wrapping_mul(mixing.seed_gap));
@@ -126,6 +131,9 @@ impl Block {
                 run = worker.run(seed, headers, without_corpus());
             }
             block.count(&worker, instrumented, &run);
+            if let Some(reaching) = &mut reaching {
+                reaching.count(&run.choices);
+            }
             if learns && task.lemmas.is_some() {
                 let choices = run.choices.iter().take(LEMMA_STEPS).cloned().collect();
                 let novelty =
@@ -144,6 +152,7 @@ impl Block {
             }
         }
         worker.check()?;
+        block.reached = reaching.map(Reaching::into_reached).unwrap_or_default();
         let candidates: Vec<Candidate> = candidates.into_iter().flatten().collect();
         if block.finding.is_none() && !candidates.is_empty() && is_wanted() {
             block.check_lemmas(task, &candidates, is_wanted)?;

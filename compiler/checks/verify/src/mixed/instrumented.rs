@@ -17,6 +17,22 @@ pub(super) struct Instrumented {
     /// Those that have monitors.
     pub(super) monitored: Vec<Claim>,
     pub(super) lowered: Option<Lowered>,
+    /// The input for counting what the runs reach, if that is counted.
+    pub(super) counted: Option<Counted>,
+}
+
+/// The input for counting what runs reach.
+pub(super) struct Counted {
+    /// The conditions as claims, if there are any.
+    pub(super) conditions: Option<Box<Instrumented>>,
+}
+
+impl Counted {
+    pub(super) fn new(task: &Task<'_>) -> Outcome<Self> {
+        let all = task.reference.conditions();
+        let conditions = (!all.is_empty()).then(|| Instrumented::new(task, &all)).transpose()?;
+        Ok(Self { conditions: conditions.map(Box::new) })
+    }
 }
 
 impl Instrumented {
@@ -41,12 +57,12 @@ impl Instrumented {
             lowered = lower(&all);
         }
         let monitored = all.iter().map(|(claim, _)| *claim).filter(|_| lowered.is_some()).collect();
-        Ok(Self { claims: claims.to_vec(), monitored, lowered })
+        Ok(Self { claims: claims.to_vec(), monitored, lowered, counted: None })
     }
 
     /// The same claims without monitors.
     pub(super) fn unmonitored(&self) -> Self {
-        Self { claims: self.claims.clone(), monitored: Vec::new(), lowered: None }
+        Self { claims: self.claims.clone(), monitored: Vec::new(), lowered: None, counted: None }
     }
 }
 

@@ -36,6 +36,8 @@ pub(super) struct Monitor {
     automaton: Kind,
     /// Whether it follows the current run.
     follows: bool,
+    /// Whether it has raised an alarm in the current run.
+    is_violated: bool,
     /// Whether the definition has refuted it, so that it follows no further run.
     is_given_up: bool,
     /// Whether it is over its budget.
@@ -88,6 +90,7 @@ impl Monitor {
             claim,
             automaton,
             follows: true,
+            is_violated: false,
             is_given_up: false,
             pauses: false,
             headers,
@@ -311,6 +314,18 @@ impl Monitors {
         self.all.iter().any(|monitor| monitor.claim == claim && monitor.is_exact())
     }
 
+    /// Whether the monitor of a claim has raised an alarm in the current run; `None` if the claim
+    /// has no monitor, or if that has failed before any alarm.
+    pub(super) fn is_violated(&self, claim: Claim) -> Option<bool> {
+        let monitor = self.all.iter().find(|monitor| monitor.claim == claim)?;
+        (monitor.is_violated || monitor.follows).then_some(monitor.is_violated)
+    }
+
+    /// Whether each monitor has raised an alarm in the current run.
+    pub(super) fn are_all_violated(&self) -> bool {
+        self.all.iter().all(|monitor| monitor.is_violated)
+    }
+
     /// Whether a monitor follows a claim that only complete runs violate.
     pub(super) fn is_liveness(&self, claim: Claim) -> bool {
         self.is_convergence(claim) || self.form(claim).is_some_and(|form| form.is_liveness)
@@ -386,6 +401,7 @@ impl Monitors {
     pub(super) fn begin(&mut self, nodes: &[Loc]) -> Effects {
         for monitor in &mut self.all {
             monitor.follows = !monitor.is_given_up && !monitor.pauses;
+            monitor.is_violated = false;
         }
         self.undelivered.begin(nodes);
         let undelivered = addressed(self.undelivered(), &self.schema);
@@ -461,6 +477,7 @@ impl Monitors {
                 Ok(Effect::Nothing) => {}
                 Ok(Effect::Facts) => effects.has_facts = true,
                 Ok(Effect::Violation) => {
+                    monitor.is_violated = true;
                     effects.violated = effects.violated.or(Some(monitor.claim))
                 }
                 // The definition judges the claim on this run instead, and reports its own error if

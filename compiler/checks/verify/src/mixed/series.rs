@@ -15,7 +15,7 @@ use evc_search::{Choice, Coverage, Lies, Limit};
 use super::block::{Block, Judged};
 use super::corpus::Corpus;
 use super::guide::advised_lies;
-use super::instrumented::{Instrumented, network};
+use super::instrumented::{Counted, Instrumented, network};
 use super::policy::Headers;
 use super::triage::Finding;
 use super::worker::{RunKind, Worker};
@@ -177,6 +177,7 @@ impl Series {
             }
             self.next = end;
             self.sum.counts += block.counts;
+            self.sum.reached.join(block.reached);
             self.sum.lemma_runs += block.lemma_runs;
             block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
             if let Some((origin, finding)) = block.finding {
@@ -261,6 +262,7 @@ impl Series {
     pub(super) fn report(self, findings: &mut Findings) {
         findings.is_resumed = self.origin == Some(Origin::Corpus);
         findings.followed = self.followed;
+        findings.reached = self.sum.reached;
         findings.lemma_runs = self.sum.lemma_runs;
         findings.false_lemma = self.false_lemma.filter(|_| findings.found.is_none());
         findings.record_mixed(self.sum.counts, self.found, self.stall);
@@ -295,6 +297,10 @@ pub(crate) fn without_search(
         liars.try_more();
         task.bounds.lies = Some(liars.lies_with(&advised_lies(task)));
         series = Series::new(task, claims)?;
+    }
+    // The versions of an upgrade have other handlers.
+    if series.mixing.share == Share::All && task.upgrade.is_none() {
+        series.instrumented.counted = Some(Counted::new(task)?);
     }
     let mut findings = Findings::new(claims);
     if series.mixing.share == Share::Single {

@@ -225,6 +225,34 @@ impl<'a> Worker<'a> {
         self.make(seed, replay, calm)
     }
 
+    /// Repeats the choices of a run in spite of all alarms. Returns for each of some claims whether
+    /// its monitor has seen a violation, or `None` if no monitor has followed the whole run.
+    pub(super) fn find_violated(
+        &mut self,
+        claims: &[Claim],
+        choices: &[Choice<Message>],
+    ) -> Vec<Option<bool>> {
+        let mut runner = Runner::new(&self.system, &mut self.monitors, self.task.bounds.faults);
+        let mut alarm = runner.begin().err();
+        let mut is_whole = true;
+        for choice in choices {
+            if runner.monitors.are_all_violated() {
+                break;
+            }
+            // A fault ends a run. If the run goes on, only an observed class has faulted.
+            let transition = runner.walk.transition(choice).filter(|_| alarm != Some(Alarm::Fault));
+            let Some(transition) = transition else {
+                is_whole = false;
+                break;
+            };
+            alarm = runner.make(transition).err();
+        }
+        let is_violated = |claim: &Claim| {
+            self.monitors.is_violated(*claim).filter(|is_violated| *is_violated || is_whole)
+        };
+        claims.iter().map(is_violated).collect()
+    }
+
     fn make(
         &mut self,
         seed: u64,

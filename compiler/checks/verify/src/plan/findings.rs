@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use evc_claims::{Refused, Samples};
 use evc_deployment::advice::Followed;
+use evc_deployment::reached::Reached;
 use evc_hir::MessageId;
 use evc_interp::Message;
 use evc_liars::{Gap, Lying};
@@ -203,6 +204,8 @@ pub struct Findings {
     pub is_contradicted: bool,
     /// The coverage of the mixed runs, if there were any.
     pub mixed: Option<RunCounts>,
+    /// The conditions and the handlers that mixed runs have reached, if there is no other search.
+    pub reached: Reached,
     /// The seed of the mixed run from which `found` was made, if it was.
     pub seed: Option<u64>,
     /// Whether that run, or the one with the stall, has resumed another one. Its seed is then that

@@ -1,0 +1,45 @@
+//! Finds the conditions and the handlers that simulated runs reach.
+
+use evc_deployment::Deployment;
+use evc_deployment::reached::{Counter, Reached};
+use evc_reference::{Claim, Reference, Verdict};
+
+use crate::error::Outcome;
+use crate::simulation::Run;
+use crate::verdicts::Claims;
+
+/// The counts of the runs of one thread.
+pub(crate) struct Reaching {
+    /// The claims that no run reaches a condition, if there are conditions.
+    conditions: Option<Claims>,
+    counter: Counter,
+}
+
+impl Reaching {
+    /// Counts all handlers. It also counts the conditions, unless `skips_conditions` is true.
+    pub(crate) fn new(deployment: &Deployment, skips_conditions: bool) -> Outcome<Self> {
+        let reference: Reference = deployment.reference()?;
+        let all: Vec<Claim> = if skips_conditions { Vec::new() } else { reference.conditions() };
+        let names = all.iter().map(|condition| reference.name(*condition)).collect();
+        let counter = Counter::new(deployment, &reference, names);
+        let conditions = (!all.is_empty()).then(|| Claims::new(deployment, reference, all));
+        Ok(Self { conditions: conditions.transpose()?, counter })
+    }
+
+    pub(crate) fn count(&mut self, run: &Run) -> Outcome {
+        let verdicts = self.conditions.as_ref().map(|claims| claims.verdicts(run)).transpose()?;
+        let is_reached = |verdict: &Verdict| match verdict {
+            Verdict::Violated(_) => Some(true),
+            Verdict::NotEvaluated(_) if verdict.is_refusal() => None,
+            Verdict::Held(_) | Verdict::Vacuous(_) | Verdict::NotEvaluated(_) => Some(false),
+        };
+        let conditions: Vec<_> = verdicts.iter().flatten().map(is_reached).collect();
+        let handled = run.trace.records().iter().filter(|record| !record.halted);
+        self.counter.count(handled.map(|record| (record.loc, &record.header)), &conditions);
+        Ok(())
+    }
+
+    pub(crate) fn into_reached(self) -> Reached {
+        self.counter.into_reached()
+    }
+}

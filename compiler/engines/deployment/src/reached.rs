@@ -1,0 +1,170 @@
+//! Counts the random runs that reach each condition and each handler.
+//!
+//! A run reaches a handler if one of its messages or actions occurs at a node that has the handler.
+
+use evc_reference::Reference;
+use evc_runtime::{Header, Loc};
+use serde::{Deserialize, Serialize};
+
+use crate::Deployment;
+
+/// The number of handlers that the text names.
+const RAREST_HANDLERS: usize = 5;
+
+/// The numbers of runs that have reached each condition and each handler.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize, Serialize)]
+pub struct Reached {
+    /// The number of runs that were counted.
+    runs: u64,
+    conditions: Vec<ConditionCount>,
+    handlers: Vec<HandlerCount>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+struct ConditionCount {
+    condition: String,
+    reached: u64,
+    not_evaluated: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
+struct HandlerCount {
+    process: String,
+    on: String,
+    reached: u64,
+}
+
+impl HandlerCount {
+    fn has_name_of(&self, other: &Self) -> bool {
+        self.process == other.process && self.on == other.on
+    }
+}
+
+impl Reached {
+    /// Whether there is nothing to report.
+    pub fn is_empty(&self) -> bool {
+        self.runs == 0 || self.conditions.is_empty() && self.handlers.is_empty()
+    }
+
+    /// Adds the numbers of other runs. With other liars, these may have other handlers.
+    pub fn join(&mut self, Self { runs, conditions, handlers }: Self) {
+        self.runs += runs;
+        for other in conditions {
+            match self.conditions.iter_mut().find(|own| own.condition == other.condition) {
+                Some(own) => {
+                    own.reached += other.reached;
+                    own.not_evaluated += other.not_evaluated;
+                }
+                None => self.conditions.push(other),
+            }
+        }
+        for other in handlers {
+            match self.handlers.iter_mut().find(|own| own.has_name_of(&other)) {
+                Some(own) => own.reached += other.reached,
+                None => self.handlers.push(other),
+            }
+        }
+    }
+
+    /// A line with all conditions, and one with the rarest handlers. An empty line is left out.
+    pub fn text(&self) -> String {
+        if self.is_empty() {
+            return String::new();
+        }
+        let mut conditions = Vec::new();
+        for ConditionCount { condition, reached, not_evaluated } in &self.conditions {
+            let mut words = format!("`{condition}` in {reached}");
+            if *not_evaluated > 0 {
+                words.push_str(&format!(" (not evaluated in {not_evaluated})"));
+            }
+            conditions.push(words);
+        }
+        let mut rarest: Vec<&HandlerCount> = self.handlers.iter().collect();
+        rarest.sort_by_key(|handler| handler.reached);
+        rarest.truncate(RAREST_HANDLERS);
+        let words =
+            |it: &HandlerCount| format!("`on {}` of `{}` in {}", it.on, it.process, it.reached);
+        let handlers: Vec<String> = rarest.into_iter().map(words).collect();
+        let mut text = String::new();
+        for (title, items) in [("conditions reached", conditions), ("rarest handlers", handlers)] {
+            if !items.is_empty() {
+                text.push_str(&format!("{title}: {}\n", items.join(", ")));
+            }
+        }
+        text
+    }
+}
+
+/// A kind of event that reaches a handler.
+struct Trigger {
+    node: Loc,
+    header: Header,
+    /// The index of the handler.
+    handler: usize,
+}
+
+/// Counts runs of one deployment.
+pub struct Counter {
+    reached: Reached,
+    triggers: Vec<Trigger>,
+}
+
+impl Counter {
+    /// A counter for all handlers, and for the conditions with some names.
+    pub fn new(deployment: &Deployment, reference: &Reference, conditions: Vec<String>) -> Self {
+        let unreached = |condition| ConditionCount { condition, reached: 0, not_evaluated: 0 };
+        let conditions = conditions.into_iter().map(unreached).collect();
+        let nodes: Vec<Loc> = deployment.config.internal().collect();
+        let mut handlers: Vec<HandlerCount> = Vec::new();
+        let mut triggers = Vec::new();
+        for found in reference.handlers(&nodes) {
+            // Handlers with the same name count as one, because a report cannot tell them apart.
+            let count = HandlerCount { process: found.process, on: found.class, reached: 0 };
+            let known = handlers.iter().position(|other| other.has_name_of(&count));
+            let handler = known.unwrap_or(handlers.len());
+            if known.is_none() {
+                handlers.push(count);
+            }
+            for header in found.messages.iter().map(|message| reference.header(*message)) {
+                let trigger = |node: &Loc| Trigger { node: *node, header: header.clone(), handler };
+                triggers.extend(found.nodes.iter().map(trigger));
+            }
+        }
+        Self { reached: Reached { runs: 0, conditions, handlers }, triggers }
+    }
+
+    /// Counts a run with some events. `conditions` says for each condition whether the run has
+    /// reached it, or has `None` if that is unknown.
+    pub fn count<'h>(
+        &mut self,
+        events: impl Iterator<Item = (Loc, &'h Header)>,
+        conditions: &[Option<bool>],
+    ) {
+        let reached = &mut self.reached;
+        assert_eq!(conditions.len(), reached.conditions.len(), "each condition has a result");
+        reached.runs += 1;
+        for (count, is_reached) in reached.conditions.iter_mut().zip(conditions) {
+            count.reached += u64::from(*is_reached == Some(true));
+            count.not_evaluated += u64::from(is_reached.is_none());
+        }
+        // Most handlers are reached early, so most events are compared with few triggers.
+        let mut awaited: Vec<&Trigger> = self.triggers.iter().collect();
+        for (node, header) in events {
+            while let Some(found) =
+                awaited.iter().find(|it| it.node == node && it.header == *header)
+            {
+                let handler = found.handler;
+                reached.handlers[handler].reached += 1;
+                awaited.retain(|trigger| trigger.handler != handler);
+            }
+            if awaited.is_empty() {
+                break;
+            }
+        }
+    }
+
+    /// The numbers of all runs that it has counted.
+    pub fn into_reached(self) -> Reached {
+        self.reached
+    }
+}
