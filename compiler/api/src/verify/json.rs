@@ -1,5 +1,6 @@
 //! The reports of verifications as JSON. The manual describes the members.
 
+use evc_deployment::reached::Reached;
 use evc_verify::{Conclusion, Judgement, RunCounts, Stall, Status};
 use serde::Serialize;
 
@@ -27,6 +28,8 @@ struct Verification<'a> {
 #[derive(Serialize)]
 pub(crate) struct Search<'a> {
     liars: Vec<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    goal: Option<&'a str>,
     answer: Answer,
     #[serde(flatten)]
     verdict: Verdict,
@@ -49,6 +52,8 @@ pub(crate) struct Search<'a> {
     ends: Option<ends::Member>,
     #[serde(skip_serializing_if = "Option::is_none")]
     followed: Option<advice::Member>,
+    #[serde(skip_serializing_if = "Reached::is_empty")]
+    reached: &'a Reached,
     run: Option<Run>,
     #[serde(skip_serializing_if = "Option::is_none")]
     mixed: Option<Mixed>,
@@ -152,6 +157,7 @@ impl Case {
         };
         Search {
             liars: self.liars().iter().map(|liar| liar.name()).collect(),
+            goal: self.goal.as_deref(),
             answer: self.answer(),
             verdict: Verdict::of(&self.last_line()),
             states: coverage.states,
@@ -165,6 +171,7 @@ impl Case {
             unreached: self.unreached(),
             ends: self.ends(),
             followed: self.findings.followed.as_ref().map(advice::Member::of),
+            reached: &self.findings.reached,
             run,
             mixed: self.findings.mixed.map(|counts| self.mixed(counts)),
         }
