@@ -12,7 +12,7 @@
 /// <reference types="tree-sitter-cli/dsl" />
 // @ts-check
 
-const COMPONENT = /'?'(base|verify|send|broadcast|sign|bsign)/;
+const COMPONENT = /'?'(base|verify|send|broadcast|sign|bsign)|'undelivered/;
 const SYMBOL = /[:+@!%&$#\/<=?\\~^|>*\-]+/;
 
 /**
@@ -34,7 +34,8 @@ module.exports = grammar({
   extras: ($) => [/[\s\uFEFF]+/, $.comment, $.documentation],
 
   // Behind a type or a list of names, only the rest tells whether `process` begins a declaration.
-  conflicts: ($) => [[$._type], [$.import], [$.list]],
+  // The same holds for `condition` behind a property.
+  conflicts: ($) => [[$._type], [$.import], [$.list], [$.property]],
 
   rules: {
     source_file: ($) => repeat(choice($._declaration, ";;")),
@@ -207,14 +208,12 @@ module.exports = grammar({
       ),
 
     property: ($) =>
-      prec.right(
-        seq(
-          choice("invariant", "ordering", "consistency", "convergence", "progress", "memory"),
-          field("name", $.name),
-          "on",
-          $._expression,
-          repeat(seq(choice("in", "with", seq("condition", $.group, ".")), $._expression)),
-        ),
+      seq(
+        choice("invariant", "ordering", "consistency", "convergence", "condition", "progress", "memory"),
+        field("name", $.name),
+        "on",
+        $._expression,
+        repeat(seq(choice("in", "with", seq("condition", $.group, ".")), $._expression)),
       ),
 
     main: ($) => prec.right(seq("main", $._expression)),

@@ -530,6 +530,13 @@ impl Scope<'_> {
             let proposal = Proposal::new(label, Kind::Component, Some(ty));
             found.push(Proposal { doc: Some(explanation(component).to_owned()), ..proposal });
         }
+        if direction == Direction::Internal {
+            let label = format!("{}'undelivered", name.text);
+            let proposal =
+                Proposal::new(label, Kind::Component, Some(format!("(Loc * {body}) Bag")));
+            let doc = "The messages that were sent and have not arrived, after `on all w in`.";
+            found.push(Proposal { doc: Some(doc.to_owned()), ..proposal });
+        }
     }
 }
 

@@ -31,6 +31,9 @@ fn completion_knows_what_is_in_scope() {
     for name in ["later", "f", "ask'send"] {
         assert!(found.iter().all(|own| own != name), "{name}");
     }
+    let found = proposed(&mut editor, &format!("{HEAD}internal work : Int\nlet f = tw$0 ;;"));
+    let undelivered: Vec<_> = found.iter().filter(|it| it.ends_with("'undelivered")).collect();
+    assert_eq!(undelivered, ["work'undelivered"]);
     // This also works if the declaration cannot be parsed yet.
     let found = proposed(&mut editor, &format!("{HEAD}let f slf (who, n) = {{answer'send $0"));
     for name in ["slf", "who", "n", "twice", "answer'send"] {

@@ -18,7 +18,7 @@ const TOKENS = Object.entries({
 const { keywords, types, literals } = grammar.repository;
 const RULES: [RegExp, string | null][] = [
   [/"(?:[^"\\]|\\.)*"?|``[^`]*(?:``)?|`[^`]*`?/y, "string"],
-  [/[a-zA-Z_][\w-]*''?(?:base|send|broadcast|bcast|verify|state|memory)(?![\w'-])/y, "labelName"],
+  [/[a-zA-Z_][\w-]*''?(?:base|send|broadcast|bcast|verify|state|memory|undelivered)(?![\w'-])/y, "labelName"],
   // These words are keywords only at the start of a declaration.
   [/^(?:process|action|enable|carry|volatile|lemma|refines|response|convergence)(?= )/y, "keyword"],
   ...[...keywords.patterns, ...types.patterns, ...literals.patterns].flatMap((rule): [RegExp, string][] => {
