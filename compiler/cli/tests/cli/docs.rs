@@ -63,6 +63,7 @@ evc_tests::test_each! {
     rust,
     service,
     simulation,
+    tla,
     tools,
     #[ignore = "slow"]
     tutorial,

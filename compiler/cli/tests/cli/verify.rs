@@ -14,6 +14,7 @@ mod options;
 mod outputs;
 #[cfg(unix)]
 mod parts;
+mod published;
 mod quantifiers;
 mod quorums;
 mod refinements;

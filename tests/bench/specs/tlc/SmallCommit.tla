@@ -1,0 +1,4 @@
+---- MODULE SmallCommit ----
+EXTENDS PaxosCommit
+Commits == TC!TCSpec
+====
