@@ -64,6 +64,7 @@ evc_tests::test_each! {
     rust,
     service,
     simulation,
+    tla,
     tools,
     #[ignore = "slow"]
     tutorial,
