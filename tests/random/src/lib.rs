@@ -32,7 +32,9 @@ pub use handlers::{Cost, Handler, Handlers, handlers};
 pub use lemmas::{lemmas, refinement};
 pub use open_keys::open_keys;
 pub use proofs::{Proof, proof};
-pub use protocols::additions::{add_global_invariants, add_keyed_calls, add_local, add_restarts};
+pub use protocols::additions::{
+    add_global_invariants, add_heads, add_keyed_calls, add_local, add_restarts,
+};
 pub use protocols::bare::bare;
 pub use protocols::bounded::bounded;
 pub use protocols::keyed::{KEY_OF_DATA, KEY_OF_PARTS, keyed};

@@ -9,6 +9,7 @@ use evc_deployment::history::Journal;
 use evc_interp::{Message, Program};
 use evc_reference::{Claim, Run, Verdict};
 use evc_runtime::trace::Trace;
+use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Process, Schema, Value};
 use evc_search::{Choice, DeliveryConstraint, Network, State, System, Taken};
 use evc_verify::{DifferentialProcess, Found, Setup, Unhandled, is_due};
@@ -32,6 +33,8 @@ pub struct Explorer<'a> {
     case: &'a Case,
     program: Program,
     system: System<DifferentialProcess>,
+    /// The messages with which each run begins.
+    first_messages: Vec<(Loc, Msg)>,
     /// The claims with their verdicts.
     claims: Vec<(Claim, String)>,
     /// The violating run, if the search has found one.
@@ -71,8 +74,10 @@ impl Explored<'_> {
         let Self { explorer, walk, trace, .. } = self;
         let mut shown = explorer.shown(walk);
         let nodes = explorer.case.scope.deployment.config.internal();
-        let judged =
-            Run::of(trace).map(|run| explorer.judged(&run.among(nodes).with_cut(trace.is_cut())));
+        let judged = Run::of(trace).map(|run| {
+            let run = run.among(nodes).beginning_with(explorer.first_messages.clone());
+            explorer.judged(&run.with_cut(trace.is_cut()))
+        });
         let more = json!({
             "claims": judged.unwrap_or_default(),
             "chart": sequence::svg(&self.chart()),
@@ -106,6 +111,7 @@ impl<'a> Explorer<'a> {
             case,
             program,
             system,
+            first_messages: deployment.first_messages(&case.reference)?,
             claims: claims.collect(),
             found: findings.found.as_ref(),
             counterexample: Vec::new(),

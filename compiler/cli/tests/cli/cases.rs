@@ -77,6 +77,7 @@ evc_tests::test_each! {
     growth,
     halted_processes,
     hangs,
+    heads,
     #[ignore = "slow"]
     hidden_values,
     #[ignore = "slow"]

@@ -96,3 +96,68 @@ pub fn add_restarts(protocol: &mut Protocol, rng: &mut Rng) {
     let recovery = pick(&["kept", "kept", "a=kept"], rng);
     options.extend(["--crashes", crashes, "--recovery", recovery].map(str::to_owned));
 }
+
+/// Adds an invariant, a convergence and the condition `seen`, whose heads bind states and undelivered
+/// messages. For `KIND` = `invariant` and `convergence`, it also adds `KIND_on_two` with an older
+/// head, and `KIND_on_all`, which says the same with `forall`.
+pub fn add_heads(protocol: &mut Protocol, rng: &mut Rng) {
+    let mut declarations = "class Several = (\\slf. \\p. \\r. {p; r.one}) o (P'state, R'state) ;;\n\
+                            let weight (w : (Loc * Int) Bag) = bag-size w + bag-size {n | (l, n) in w, n > 0} ;;\n"
+        .to_owned();
+    for property in ["invariant joint", "convergence settles", "condition seen"] {
+        declarations += &format!("{property} on {} ;;\n", head_with_body(rng));
+    }
+    for kind in ["invariant", "convergence"] {
+        let class = pick(&["S", "T", "P'state", "Same"], rng);
+        let relation = pick(&["x = y", "x <= y + 1", "x = y or x * y = 0"], rng);
+        // The older convergence is about all nodes, and takes no `@`.
+        let (older_nodes, nodes) = match kind {
+            "invariant" => {
+                let nodes = pick(&["", " @ nodes", " @ {home; next home}"], rng);
+                (nodes, nodes)
+            }
+            _ => ("", " @ nodes"),
+        };
+        let (further, second) = match rng.below(2) {
+            0 => (format!(" and all n in {class}{nodes}"), "n"),
+            _ => (String::new(), "m"),
+        };
+        declarations += &format!(
+            "{kind} {kind}_on_two on x and y in {class}{older_nodes} == {relation} ;;\n\
+             {kind} {kind}_on_all on all m in {class}{nodes}{further} == \
+             forall (_, x) in m : forall (_, y) in {second} : {relation} ;;\n"
+        );
+    }
+    protocol.add(&declarations, "Null");
+    if rng.below(4) == 0 {
+        let header = pick(&["f x", "f y", "f z"], rng);
+        let first = format!("[[messages]]\nto = \"a\"\nheader = \"{header}\"\nvalue = \"1\"\n");
+        let end = protocol.configuration.find("[verify]").expect("it has this table");
+        protocol.configuration.insert_str(end, &first);
+    }
+}
+
+/// Draws one to three binders, and a body that compares numbers which it reads from all of them.
+fn head_with_body(rng: &mut Rng) -> String {
+    let mut binders = Vec::new();
+    let mut numbers = Vec::new();
+    for index in 0..=rng.below(3) {
+        let name = format!("v{index}");
+        let filter = pick(&["true", "n > 0", "n > 0", "l = home", "l <> home & n = 0"], rng);
+        if rng.below(2) == 0 {
+            binders.push(format!("all {name} in {}'undelivered", pick(&["x", "y", "z"], rng)));
+            numbers.push(match rng.below(3) {
+                0 => format!("weight {name}"),
+                _ => format!("bag-size {{n | (l, n) in {name}, {filter}}}"),
+            });
+        } else {
+            let class = pick(&["S", "T", "P'state", "P'memory", "Same", "Several"], rng);
+            let nodes = pick(&["", "", " @ nodes", " @ {home}", " @ {next home; ann}"], rng);
+            binders.push(format!("all {name} in {class}{nodes}"));
+            numbers.push(format!("map-size {{l -> n | (l, n) in {name}, {filter}}}"));
+        }
+    }
+    let operator = pick(&[" + ", " + ", " - "], rng);
+    let relation = pick(&["<=", "<=", "<>", "=", ">"], rng);
+    format!("{} == {} {relation} {}", binders.join(" and "), numbers.join(operator), rng.below(3))
+}

@@ -30,6 +30,7 @@ mod contexts;
 mod deadlines;
 mod fairness;
 mod following;
+mod heads;
 mod input;
 pub mod interruption;
 mod invariants;
@@ -66,6 +67,7 @@ const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses
 const STATES: Comparison = Comparison { generate: about_states, ..VERDICTS };
 const INVARIANTS: Comparison =
     Comparison { generate: |rng| stateful::protocol(rng).protocol, compare: invariants::compare };
+const HEADS: Comparison = Comparison { generate: heads::protocol, compare: heads::compare };
 const PROOFS_ABOUT_STATES: Comparison = Comparison { generate: about_states, ..PROOFS };
 const RELATIONS: Comparison =
     Comparison { generate: contexts::protocol, compare: relations::check };
@@ -109,9 +111,7 @@ fn about_states(rng: &mut Rng) -> Protocol {
         evc_random::add_restarts(&mut protocol, rng);
     } else {
         let words = ["guarantee", "invariant", "ordering", "consistency", "memory", "progress"];
-        let is_claim = |line: &&str| words.iter().any(|word| line.starts_with(word));
-        let lines = protocol.specification.lines().filter(|line| !is_claim(line));
-        protocol.specification = lines.map(|line| format!("{line}\n")).collect();
+        protocol.specification = heads::without_lines(&protocol.specification, &words);
     }
     evc_random::add_global_invariants(&mut protocol, rng);
     protocol
@@ -214,6 +214,7 @@ mod first_seed {
         deadlines: DEADLINES,
         fairness: FAIRNESS,
         following: FOLLOWING,
+        heads: HEADS,
         invariants: INVARIANTS,
         laws: FIRST_LAW,
         monitors: MONITORS,
@@ -245,6 +246,26 @@ fn verdicts_on_global_invariants_and_restarts_are_those_of_the_definition() {
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held, all runs", "violated, all runs"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 2), "{tally:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn heads_on_all_agree_with_the_definition_the_older_heads_and_the_queue() {
+    let tally = compare(0..2 * PROTOCOLS, "heads", HEADS);
+    assert_eq!(tally.differences, 0, "see above");
+    for word in [
+        "claims: held, all runs",
+        "claims: violated, all runs",
+        "condition: held, all runs",
+        "condition: violated, all runs",
+        "twins: invariant verified",
+        "twins: invariant violated",
+        "twins: convergence verified",
+        "twins: convergence violated",
+        &format!("queue: {}", heads::EQUAL_QUEUE),
+    ] {
+        assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");
     }
 }
 
@@ -553,6 +574,12 @@ fn verdicts_for_long() {
 #[ignore = "campaign"]
 fn states_for_long() {
     compare_for_long("states-for-long", STATES);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn heads_for_long() {
+    compare_for_long("heads-for-long", HEADS);
 }
 
 #[test]

@@ -86,6 +86,12 @@ impl<'a> Runs<'a> {
         self.all.iter().map(Player::trace)
     }
 
+    /// The trace of each run without failures and faults, with the messages in flight at its end.
+    pub fn queues(&self) -> impl Iterator<Item = (Trace, Vec<Pending>)> {
+        let calm = self.all.iter().filter(|player| player.incidents.is_empty());
+        calm.map(|player| (player.trace(), player.world.pending()))
+    }
+
     /// The verdicts of the runs on each claim.
     pub fn judge(&self, reference: &Reference, claims: &[Claim]) -> Vec<Witness> {
         let none = Witness {
@@ -101,9 +107,11 @@ impl<'a> Runs<'a> {
             let trace = player.trace();
             let waiting = player.waiting();
             let is_complete = player.stops.allow(&waiting);
+            let first_messages = player.deployment.first_messages(reference);
             let run = Run::of(&trace)
                 .expect("it was simulated")
-                .among(player.deployment.config.internal());
+                .among(player.deployment.config.internal())
+                .beginning_with(first_messages.expect("the run has begun with them"));
             let run = if is_complete { run.ended(waiting) } else { run };
             // An assumption that holds for the values of a run may fail for others.
             let assumed = reference.judge(&run, assumption.as_slice());
