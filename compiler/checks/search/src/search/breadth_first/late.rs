@@ -10,7 +10,7 @@ use evc_runtime::Process;
 use super::{End, FIRST, Search};
 use crate::reduce::late::{LateReductions, LateRules};
 use crate::reduce::transactions::Transactions;
-use crate::report::Coverage;
+use crate::report::{Coverage, Limit};
 use crate::search::visited::{SHARDS, Visited};
 use crate::search::witness::WitnessSearch;
 use crate::space::collapse::CollapsedStates;
@@ -43,6 +43,12 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         loop {
             match self.visit_levels() {
                 ControlFlow::Continue(()) if self.discarded.next_at.is_some() => {
+                    self.weigh_wrong_drops();
+                }
+                // Wrong drops can add states, so the corrected search may be within the limit.
+                ControlFlow::Break(End::Limit(Limit::States(_)))
+                    if self.count_drops()?.wrong > 0 =>
+                {
                     self.weigh_wrong_drops();
                 }
                 ControlFlow::Break(End::Corrected) => {}

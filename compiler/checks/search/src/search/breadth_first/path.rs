@@ -37,7 +37,7 @@ impl<P: Process> Search<'_, P> {
             let event = self.collapsed.event(last);
             if self.transactions.is_some() {
                 let node = self.cache.destination(event.pending);
-                let before = self.within(node, &row, |_, event| event == last)?;
+                let before = self.within(node, at, &row, |_, event| event == last)?;
                 for event in before.into_iter().filter(|event| *event != last) {
                     let after = self.after(&row, event)?;
                     choices.push(self.choice(&row, event, &after)?);
@@ -55,8 +55,8 @@ impl<P: Process> Search<'_, P> {
     }
 
     /// The events that lead from one state to another.
-    fn events(&self, from: StateId, to: StateId) -> Option<Vec<EventId>> {
-        let from = &*self.visited.row(from);
+    fn events(&self, source: StateId, to: StateId) -> Option<Vec<EventId>> {
+        let from = &*self.visited.row(source);
         let to = &*self.visited.row(to);
         let stage = |row: &[u32]| row[row.len() - 1];
         let has_seen = |event: EventId| {
@@ -77,7 +77,7 @@ impl<P: Process> Search<'_, P> {
         };
         if self.transactions.is_some() {
             let mut nodes = self.collapsed.nodes_of(from);
-            return nodes.find_map(|(node, _)| self.within(node, from, is_it));
+            return nodes.find_map(|(node, _)| self.within(node, source, from, is_it));
         }
         let mut found = Successors::default();
         self.collapsed.successors(from, &mut found);
@@ -86,14 +86,21 @@ impl<P: Process> Search<'_, P> {
     }
 
     /// The shortest sequence of events of one node that ends as `is_last` requires. Only the last
-    /// event may change anything outside the node.
+    /// event may change anything outside the node, or the stage that the state `source` has.
     fn within(
         &self,
         node: NodeId,
+        source: StateId,
         first: &[u32],
         is_last: impl Fn(&[u32], EventId) -> bool,
     ) -> Option<Vec<EventId>> {
         let component = |row: &[u32]| component_at(row, node.column());
+        let keeps_stage = |event: EventId| {
+            self.witness_search.as_ref().is_none_or(|witness_search| {
+                let stage = *self.visited.row(source).last().expect("a row ends with its stage");
+                witness_search.ignores(stage, self.labels(event), self.observer.rules())
+            })
+        };
         let mut passed = vec![(first.to_vec(), Vec::new())];
         let mut seen = BTreeSet::from([component(first)]);
         let mut at = 0;
@@ -106,7 +113,7 @@ impl<P: Process> Search<'_, P> {
                     return Some(events());
                 }
                 let is_inside = self.collapsed.stays_inside(self.collapsed.event(*event));
-                if is_inside && seen.insert(component(row)) {
+                if is_inside && keeps_stage(*event) && seen.insert(component(row)) {
                     passed.push((row.to_vec(), events()));
                 }
             }
