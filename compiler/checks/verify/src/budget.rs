@@ -47,11 +47,17 @@ pub(crate) const STATES_FOR_RESIDUAL: u64 = 4;
 /// The cost of a step of a mixed run, which no cache shortens.
 pub(crate) const STATES_FOR_MIXED_STEP: u64 = 8;
 
+/// The cost of compiling a branch of a program, which each block of mixed runs has to do.
+pub(crate) const STATES_FOR_COMPILED_BRANCH: u64 = 8;
+
 /// The cost of giving a process a possible lie, to see whether the lie has an effect.
 pub(crate) const STATES_FOR_TRIED_LIE: u64 = 30;
 
 /// The expressions that the definition of the language evaluates in the time of a state.
 pub(crate) const EXPRESSIONS_FOR_STATE: u64 = 30;
+
+/// The same if it judges mixed runs, each of which the simulator has to replay first.
+pub(crate) const EXPRESSIONS_OF_RUN_FOR_STATE: u64 = 4;
 
 // The shares.
 
@@ -105,12 +111,23 @@ pub(crate) const LACKING_MARKS: Share = Share::percent(150).at_least(20_000);
 /// That takes less than half a second, and suffices for many mistakes that are too deep for any
 /// search.
 pub(crate) const SMALL: u64 = 25_000;
-pub(crate) const FIRST_MIXED: u64 = 500_000;
+pub(crate) const FIRST_MIXED: u64 = 350_000;
 
 /// The work at which a search is large, so that further mixed runs cost little beside it.
 pub(crate) const LARGE: u64 = 200_000;
 
-/// Mixed runs beside a large search that may end.
+/// The further work of mixed runs, by all work of all searches so far, also of discarded ones.
+pub(crate) const MIXED_WORK: Share = Share::percent(10);
+
+/// The number of states from which a search with many waiting states gets [`MIXED_EARLY`] instead.
+pub(crate) const WIDE: u64 = 50_000;
+
+/// The further work by the part of the searches' work beyond [`LONG`], which takes about ten
+/// seconds.
+pub(crate) const MIXED_WORK_OF_LONG: Share = Share::percent(100);
+pub(crate) const LONG: u64 = 10_000_000;
+
+/// The steps of mixed runs, whatever they cost, by the states of a large search that may end.
 pub(crate) const MIXED: Share = Share::percent(50);
 
 /// The same while many states are waiting, so that the search is far from its end. A larger search

@@ -16,6 +16,7 @@ use super::refutation::Refutation;
 use super::runner::Alarm;
 use super::triage::Finding;
 use super::worker::{Ended, RunKind, Worker};
+use crate::budget::EXPRESSIONS_OF_RUN_FOR_STATE;
 use crate::error::Outcome;
 use crate::scope::mixing::{Mixing, Origin, RunCounts};
 use crate::system::task::Task;
@@ -64,8 +65,10 @@ pub(super) struct Block {
     pub(super) lemma_runs: u64,
     /// The corpus after its runs.
     pub(super) corpus: Corpus,
-    /// The work of the definition so far.
-    work: u64,
+    /// All work for its runs, as a number of states.
+    pub(super) work: u64,
+    /// The expressions that the definition has evaluated so far.
+    judge_work: u64,
 }
 
 impl Block {
@@ -137,6 +140,8 @@ impl Block {
             }
         }
         worker.check()?;
+        block.work += worker.work_for_program() + worker.monitors.work();
+        block.work += block.judge_work / EXPRESSIONS_OF_RUN_FOR_STATE;
         let candidates: Vec<Candidate> = candidates.into_iter().flatten().collect();
         if block.finding.is_none() && !candidates.is_empty() && is_wanted() {
             block.check_lemmas(task, &candidates, is_wanted)?;
@@ -171,6 +176,7 @@ impl Block {
 
     fn count(&mut self, worker: &Worker<'_>, instrumented: &Instrumented, run: &Ended) {
         let calm = run.calm_from.is_some();
+        self.work += (run.choices.len() as u64 + run.tries) * worker.work_for_message();
         self.counts +=
             RunCounts { runs: 1, steps: run.choices.len() as u64, calm: calm.into(), judged: 0 };
         for claim in instrumented.claims.iter().filter(|claim| worker.monitors.decide(**claim)) {
@@ -194,14 +200,14 @@ impl Block {
         let is_convergence = |claim: Claim| task.reference.is_convergence(claim);
         let applies = |claim: &Claim| run.calm_from.is_some() || !is_convergence(*claim);
         let claims: Vec<Claim> = undecided.copied().filter(applies).collect();
-        let is_spent = self.work > FIRST_WORK + WORK_FOR_STEP * self.counts.steps;
+        let is_spent = self.judge_work > FIRST_WORK + WORK_FOR_STEP * self.counts.steps;
         if claims.is_empty() || is_spent && !task.bounds.mixing.is_simulation() {
             return Ok(None);
         }
         let replayed = task.setup(network(task)).try_replay(&run.choices, &[])?;
         let prefix = task.run(&replayed.trace)?.with_cut(true);
         let judgement = task.reference.judge_measured(&prefix, &claims);
-        self.work += judgement.work + REPLAY_WORK * run.choices.len() as u64;
+        self.judge_work += judgement.work + REPLAY_WORK * run.choices.len() as u64;
         self.counts.judged += 1;
         let mut violated = None;
         for (claim, verdict) in claims.into_iter().zip(judgement.verdicts) {

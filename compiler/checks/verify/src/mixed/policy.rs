@@ -11,7 +11,9 @@ use evc_interp::Message;
 use evc_runtime::rng::Rng;
 use evc_search::Network;
 
-use super::patience::{self, Patience};
+use patience::Patience;
+
+pub(super) mod patience;
 
 /// The usual number of steps of a run. One run in [`LONG_GAP`] is four times as long.
 const LENGTH: u32 = 400;

@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 use evc_reference::Claim;
 use evc_search::{Coverage, Progress};
 
-use super::series::Series;
+use super::series::{Allowance, Series};
 use crate::budget::{self, STATES_FOR_MIXED_STEP};
 use crate::error::{Outcome, VerifyError};
 use crate::plan::findings::Findings;
@@ -24,8 +24,6 @@ const WORK_FOR_STATE_MAX: u64 = 256;
 pub(crate) struct Portfolio {
     claims: Vec<Claim>,
     series: Option<Series>,
-    /// The steps that the runs get at the first turn, beside their share.
-    first_steps: u64,
     /// The work of the earlier searches, also of those that were given up.
     earlier_work: u64,
     /// The work of the current search that counts.
@@ -38,6 +36,8 @@ pub(crate) struct Portfolio {
     is_sampled: bool,
     /// The progress of the search at the last turn.
     progress: Progress,
+    /// The progress with the most states so far, of any search.
+    widest: Progress,
     /// The error that has ended the runs.
     error: Option<VerifyError>,
 }
@@ -47,13 +47,13 @@ impl Portfolio {
         Self {
             claims: claims.to_vec(),
             series: None,
-            first_steps: 0,
             earlier_work: 0,
             current_work: 0,
             reported_work: 0,
             next_turn: if is_sampled { budget::LARGE_WITH_SAMPLE } else { budget::SMALL },
             is_sampled,
             progress: Progress::default(),
+            widest: Progress::default(),
             error: None,
         }
     }
@@ -78,19 +78,19 @@ impl Portfolio {
         meter: &mut dyn Meter,
     ) -> ControlFlow<()> {
         let work = self.count_work(progress);
+        if progress.states > self.widest.states {
+            self.widest = *progress;
+        }
         while work >= self.next_turn {
             if self.is_decisive() {
                 return ControlFlow::Break(());
             }
             self.progress = *progress;
             let has_share = self.is_sampled || self.next_turn >= budget::LARGE;
-            let turn = if has_share {
-                let steps = self.allowance(task, grows) / STATES_FOR_MIXED_STEP;
-                self.go_on(task, self.first_steps + steps, meter)
-            } else {
-                self.make_first_runs(task, meter)
-            };
-            self.error = turn.err();
+            let steps = if has_share { self.work_in_steps(task, grows) } else { 0 };
+            let allowance =
+                Allowance { steps: steps / STATES_FOR_MIXED_STEP, work: self.real_work() };
+            self.error = self.go_on(task, allowance, meter).err();
             self.next_turn = if self.is_decisive() {
                 budget::SHORTEST_RUN.of(self.next_turn)
             } else if has_share {
@@ -113,13 +113,29 @@ impl Portfolio {
         self.earlier_work + self.current_work
     }
 
-    /// The work that the runs may have done after the next turn.
-    fn allowance(&self, task: &Task<'_>, grows: bool) -> u64 {
+    /// The work that the runs may have done after the next turn, counted with all their costs.
+    fn real_work(&self) -> u64 {
+        let work = self.next_turn;
+        let Progress { states, waiting, .. } = self.widest;
+        let is_spreading = states >= budget::WIDE && 5 * waiting > 2 * states;
+        let share = if is_spreading { budget::MIXED_EARLY } else { budget::MIXED_WORK };
+        let of_long = budget::MIXED_WORK_OF_LONG.of(work.saturating_sub(budget::LONG));
+        budget::FIRST_MIXED + share.of(work) + of_long
+    }
+
+    /// The work that they may have done in any case, if each step counts as a cheap one.
+    fn work_in_steps(&self, task: &Task<'_>, grows: bool) -> u64 {
         let Progress { states, waiting, .. } = self.progress;
         let work = self.next_turn;
+        // Costly states come with costly steps, so only their number counts here.
+        let visited = match states {
+            _ if self.is_sampled => work,
+            ..budget::LARGE => 0,
+            _ => work.min(states),
+        };
         // A search with a limit of states has a known end.
         if task.bounds.states_max.is_some() {
-            return budget::MIXED.of(work);
+            return budget::MIXED.of(visited);
         }
         let is_early = waiting > states >> budget::EARLY_FROM.partition_point(|from| *from <= work);
         let usual = if is_early { budget::MIXED_EARLY } else { budget::MIXED };
@@ -129,12 +145,12 @@ impl Portfolio {
             false => 0,
         };
         let most = if task.supervisor.has_deadline() { u64::MAX } else { budget::MIXED_MAX };
-        usual.of(work) + further.min(most)
+        usual.of(visited) + further.min(most)
     }
 
     /// Spends the rest of the time on runs.
     pub(crate) fn use_up(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Outcome {
-        self.go_on(task, u64::MAX, meter)
+        self.go_on(task, Allowance::UNLIMITED, meter)
     }
 
     /// Adds the results of the runs to those of the searches.
@@ -149,22 +165,12 @@ impl Portfolio {
         self.error.take().map_or(Ok(()), Err)
     }
 
-    /// Makes the runs that a search gets as soon as it is no longer small.
-    fn make_first_runs(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Outcome {
-        self.first_steps = self.series(task)?.steps_for(budget::FIRST_MIXED);
-        self.go_on(task, self.first_steps, meter)
-    }
-
-    fn go_on(&mut self, task: &Task<'_>, steps: u64, meter: &mut dyn Meter) -> Outcome {
-        self.series(task)?.go_on(task, steps, meter)
-    }
-
-    /// The series, which begins with the first call.
-    fn series(&mut self, task: &Task<'_>) -> Outcome<&mut Series> {
+    /// Makes runs within an allowance. The series begins with the first call.
+    fn go_on(&mut self, task: &Task<'_>, allowance: Allowance, meter: &mut dyn Meter) -> Outcome {
         let series = match self.series.take() {
             Some(series) => series,
             None => Series::new(task, &self.claims)?,
         };
-        Ok(self.series.insert(series))
+        self.series.insert(series).go_on(task, allowance, meter)
     }
 }

@@ -8,7 +8,7 @@ use foldhash::quality::FixedState;
 use indexmap::IndexMap;
 
 use super::adversary::Adversary;
-use super::patience::Patience;
+use super::policy::patience::Patience;
 use super::policy::{Attributes, Headers, Outage, Policy, header};
 use super::runner::{Alarm, Job, Reaction, Runner, is_spontaneous};
 

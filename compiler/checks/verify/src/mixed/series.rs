@@ -51,6 +51,17 @@ const INCOMPLETE_RUNS: &str = "no mixed run went on without failures";
 /// Why a claim is not evaluated if a limit comes early.
 const NO_RUN: &str = "no mixed run was made";
 
+/// How far a series goes: until its runs have at least so many steps and so much work in all.
+#[derive(Clone, Copy)]
+pub(super) struct Allowance {
+    pub(super) steps: u64,
+    pub(super) work: u64,
+}
+
+impl Allowance {
+    pub(super) const UNLIMITED: Self = Self { steps: u64::MAX, work: 0 };
+}
+
 /// The mixed runs of a verification so far.
 pub(super) struct Series {
     instrumented: Instrumented,
@@ -69,8 +80,6 @@ pub(super) struct Series {
     lies: Option<Arc<Lies<Message>>>,
     /// The mean number of steps of the pilot runs, rounded up.
     steps_for_run: u64,
-    /// The work for one of their steps, as a number of states.
-    work_for_step: u64,
     /// The sum of all blocks, without their findings.
     sum: Block,
     /// The counterexample, with the seed of its run.
@@ -91,21 +100,14 @@ impl Series {
         let mut headers = Headers::default();
         let mut heard = BTreeSet::new();
         let mut steps = 0;
-        let mut tries = 0;
         for seed in (0..PILOT_RUNS).take_while(|_| !task.supervisor.is_over()) {
             let run = worker.run(!seed, &Headers::default(), RunKind::Pilot(&mut headers));
             steps += run.choices.len() as u64;
-            tries += run.tries;
             for choice in run.choices.iter().filter(|_| task.bounds.lies.is_some()) {
                 if let Choice::Deliver(flight) = choice {
                     heard.insert(reference_message(&flight.msg, &schema));
                 }
             }
-        }
-        let mut work = (steps + tries) * worker.work_for_message() + worker.monitors.work();
-        if instrumented.monitored.len() < instrumented.claims.len() {
-            // The definition judges the other claims for about as long as the steps take.
-            work *= 2;
         }
         let mixing = task.bounds.mixing;
         let sum = Block::default();
@@ -119,7 +121,6 @@ impl Series {
             corpus: Corpus::default(),
             lies: None,
             steps_for_run: steps / PILOT_RUNS + 1,
-            work_for_step: work / steps.max(1) + 1,
             sum,
             found: None,
             stall: None,
@@ -133,16 +134,16 @@ impl Series {
         self.found.is_some()
     }
 
-    /// The number of steps that take about as long as some work of a search.
-    pub(super) fn steps_for(&self, work: u64) -> u64 {
-        work.div_ceil(self.work_for_step)
-    }
-
-    /// Makes runs until there are `steps` steps in all, or the series is over.
-    pub(super) fn go_on(&mut self, task: &Task<'_>, steps: u64, meter: &mut dyn Meter) -> Outcome {
+    /// Makes runs until they have used an allowance, or the series is over.
+    pub(super) fn go_on(
+        &mut self,
+        task: &Task<'_>,
+        allowance: Allowance,
+        meter: &mut dyn Meter,
+    ) -> Outcome {
         let is_due = |series: &Self| {
             let is_over = series.has_found() || series.stall.is_some() && series.mixing.is_alone();
-            !is_over && series.sum.counts.steps < steps
+            !is_over && series.missing_steps(allowance) > 0
         };
         let lies = &task.bounds.lies;
         if self.lies.as_ref().map(Arc::as_ptr) != lies.as_ref().map(Arc::as_ptr) {
@@ -158,7 +159,7 @@ impl Series {
             if self.ahead.is_empty() && meter.poll().is_continue() {
                 // Each block of a wave has a clone of the corpus.
                 let clones = bytes_max / self.corpus.bytes_of_clone().max(1);
-                let wave = self.wave(task.bounds.threads.min(clones.max(1)), steps);
+                let wave = self.wave(task.bounds.threads.min(clones.max(1)), allowance);
                 let blocks = self.blocks(task, &wave);
                 self.ahead = wave.iter().map(|numbers| numbers.end).zip(blocks).collect();
             }
@@ -171,6 +172,7 @@ impl Series {
             }
             self.next = end;
             self.sum.counts += block.counts;
+            self.sum.work += block.work;
             self.sum.lemma_runs += block.lemma_runs;
             block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
             if let Some((origin, finding)) = block.finding {
@@ -184,6 +186,13 @@ impl Series {
             meter.runs(&self.sum.counts);
         }
         Ok(())
+    }
+
+    /// Estimates the number of further steps after which the runs have used an allowance.
+    fn missing_steps(&self, Allowance { steps, work }: Allowance) -> u64 {
+        let Block { counts, work: done, .. } = self.sum;
+        let work_for_step = (done / counts.steps.max(1)).max(budget::STATES_FOR_MIXED_STEP);
+        steps.saturating_sub(counts.steps).max(work.saturating_sub(done).div_ceil(work_for_step))
     }
 
     /// The number of the first run of the next generation.
@@ -214,9 +223,10 @@ impl Series {
     }
 
     /// The numbers of the runs of the next blocks, at most one for each thread. The search may
-    /// end before later turns, so no block begins far beyond `steps` steps in all.
-    fn wave(&self, threads: usize, steps: u64) -> Vec<Range<u64>> {
-        let missing = steps.saturating_add(steps / 2) - self.sum.counts.steps;
+    /// end before later turns, so no block begins far beyond the allowance.
+    fn wave(&self, threads: usize, allowance: Allowance) -> Vec<Range<u64>> {
+        let missing = self.missing_steps(allowance);
+        let missing = missing.saturating_add(missing.saturating_add(self.sum.counts.steps) / 2);
         let last_start = self.next.saturating_add(missing / self.steps_for_run);
         let end = self.mixing.runs.filter(|_| self.mixing.is_alone()).unwrap_or(u64::MAX);
         let end = end.min(self.generation_end());
@@ -295,7 +305,7 @@ pub(crate) fn without_search(
     } else {
         let usual = (!task.supervisor.has_deadline()).then_some(Mixing::RUNS);
         series.mixing.runs = series.mixing.runs.or(usual);
-        series.go_on(task, u64::MAX, meter)?;
+        series.go_on(task, Allowance::UNLIMITED, meter)?;
     }
     for claim in claims {
         *findings.status(*claim) = match series.sum.judged.get(claim) {

@@ -14,11 +14,11 @@ use super::calm::{Calm, Latency};
 use super::corpus::Corpus;
 use super::instrumented::{Instrumented, network};
 use super::monitors::{Monitor, Monitors};
-use super::patience::is_patient;
+use super::policy::patience::is_patient;
 use super::policy::{Headers, Mode, Policy, any};
 use super::runner::{Alarm, Impossible, Operation, Runner};
 use super::scheduler::{Continuation, Scheduler};
-use crate::budget::{BRANCHES_FOR_STATE, STATES_FOR_MIXED_STEP};
+use crate::budget::{BRANCHES_FOR_STATE, STATES_FOR_COMPILED_BRANCH, STATES_FOR_MIXED_STEP};
 use crate::error::{Outcome, input};
 use crate::scope::fairness;
 use crate::system::process::DifferentialProcess;
@@ -132,8 +132,16 @@ impl<'a> Worker<'a> {
 
     /// The work of a node that handles one message, as a number of states.
     pub(super) fn work_for_message(&self) -> u64 {
-        let program_size = self.branches.as_ref().map_or(0, Branches::total);
-        STATES_FOR_MIXED_STEP + program_size / BRANCHES_FOR_STATE
+        STATES_FOR_MIXED_STEP + self.program_size() / BRANCHES_FOR_STATE
+    }
+
+    /// The work of compiling its program, as a number of states.
+    pub(super) fn work_for_program(&self) -> u64 {
+        self.program_size() * STATES_FOR_COMPILED_BRANCH
+    }
+
+    fn program_size(&self) -> u64 {
+        self.branches.as_ref().map_or(0, Branches::total)
     }
 
     /// Checks that each condition of `[verify.only]` had a value.

@@ -7,7 +7,7 @@
 
 use evc_runtime::rng::Rng;
 
-use super::policy::{Attributes, Slowdown, any, mix};
+use super::{Attributes, Slowdown, any, mix};
 
 /// The least slowness of work that waits until the system is at rest.
 const WAITING: u32 = 16;
@@ -16,19 +16,19 @@ const WAITING: u32 = 16;
 const CUT: u32 = 36;
 
 /// The slownesses that stale messages can have: they arrive at once, singly at rest, or last.
-pub(super) const STALE_SLOWNESSES: [u32; 4] = [0, 0, WAITING + 2, CUT];
+pub(in crate::mixed) const STALE_SLOWNESSES: [u32; 4] = [0, 0, WAITING + 2, CUT];
 
 /// The share of the seeds whose runs are patient, in 64ths.
 const SHARE: u64 = 24;
 
 /// Whether the run with a seed is patient, unless it has a calm phase.
-pub(super) fn is_patient(seed: u64) -> bool {
+pub(in crate::mixed) fn is_patient(seed: u64) -> bool {
     mix(seed, 1) % 64 < SHARE
 }
 
 /// The random choices of a patient run.
 #[derive(Clone, Copy)]
-pub(super) struct Patience {
+pub(in crate::mixed) struct Patience {
     /// The mean number of steps at rest for which a partition lasts.
     partition_gap: u64,
     /// The number of different slownesses that the kinds of timer and request can have.
@@ -36,17 +36,22 @@ pub(super) struct Patience {
 }
 
 impl Patience {
-    pub(super) fn draw(rng: &mut Rng) -> Self {
+    pub(in crate::mixed) fn draw(rng: &mut Rng) -> Self {
         Self { partition_gap: any(&[2, 4, 8], rng), spread: any(&[1, 2, 4], rng) }
     }
 
     /// Whether a new partition begins at the step of a job with a slowdown.
-    pub(super) fn ends_partition(self, slowdown: Slowdown, rng: &mut Rng) -> bool {
+    pub(in crate::mixed) fn ends_partition(self, slowdown: Slowdown, rng: &mut Rng) -> bool {
         slowdown.slowness >= WAITING && rng.below(self.partition_gap) == 0
     }
 
     /// The slowdown of a message during the partition with a number.
-    pub(super) fn slowdown(self, salt: u64, attributes: Attributes, partition: u32) -> Slowdown {
+    pub(in crate::mixed) fn slowdown(
+        self,
+        salt: u64,
+        attributes: Attributes,
+        partition: u32,
+    ) -> Slowdown {
         let side = |node: usize| mix(mix(!salt, partition.into()), node as u64) % 2;
         let is_held = attributes.from.is_some_and(|from| side(from) != side(attributes.to));
         let slowness = if is_held {
