@@ -16,8 +16,8 @@ pub(super) fn check_name(deployment: &Deployment) -> Result {
     let name = &bound.text;
     let conditions = hir.properties.iter().filter(|it| !it.is_claim() && it.include.is_none());
     let known: Vec<String> = conditions.map(|condition| condition.name.to_string()).collect();
-    let declaration = "declare a condition, such as `condition small on all w in m'undelivered == bag-size w <= \
-         3 ;;`, and write `bound = \"small\"`";
+    let declaration = "declare one, as in `condition small on all w in m'undelivered == \
+                       bag-size w <= 3 ;;`, and write `bound = \"small\"`";
     let message = format!("the specification has no condition `{name}`");
     let found = Diagnostic::error(codes::CONFIG_SYNTAX, bound.span, message)
         .here("not a condition")

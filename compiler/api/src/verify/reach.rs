@@ -11,11 +11,14 @@ use evc_verify::{Found, Length, NoGoal, never};
 use crate::error::{Error, Result, suggestion};
 use crate::verdicts::facts;
 
+/// The fix for a name that is no goal, if no goal has a similar name.
+const NAME_A_GOAL: &str = "name a condition, a definition of type `Prop`, a class or a message";
+
 /// The claim that the named thing never happens.
 pub fn goal(hir: &mut Hir, name: &str) -> Result<Claim> {
     never(hir, name).map_err(|error| {
         let help = match &error {
-            NoGoal::Unknown { name, known } => suggestion(name, known, "name a definition of type `Prop`, a class or a message"),
+            NoGoal::Unknown { name, known } => suggestion(name, known, NAME_A_GOAL),
             NoGoal::Property(name) => {
                 format!("without `--reach`, `evc verify` finds a run that violates `{name}`")
             }
@@ -33,14 +36,28 @@ pub fn goal(hir: &mut Hir, name: &str) -> Result<Claim> {
 pub fn error_in_expectation(hir: &Hir, expected: &ExpectedGoal) -> Option<Diagnostic> {
     let Word { text: name, span } = &expected.name;
     let error = never(&mut hir.clone(), name).err()?;
-    let usual = "name a condition, a definition of type `Prop`, a class or a message";
     let help = match &error {
-        NoGoal::Unknown { known, .. } => suggestion(name, known, usual),
+        NoGoal::Unknown { known, .. } => suggestion(name, known, NAME_A_GOAL),
         NoGoal::Property(_) => format!("write `{name} = \"held\"` or `{name} = \"violated\"`"),
-        NoGoal::Other { .. } => usual.to_owned(),
+        NoGoal::Other { .. } => NAME_A_GOAL.to_owned(),
     };
     let found = Diagnostic::error(codes::CONFIG_SYNTAX, *span, error.to_string());
     Some(found.here(format!("cannot be `{}`", ExpectedGoal::word(expected.is_reached))).help(help))
+}
+
+/// Refuses the name of a condition where a claim is wanted, unless a claim has that name too.
+pub fn refuse_conditions(hir: &Hir, names: &[String]) -> Result {
+    let is_claim = |name: &str| {
+        let mut properties = hir.properties.iter();
+        properties.any(|it| it.is_claim() && it.name == name)
+            || hir.defs.iter().any(|definition| definition.name == name)
+    };
+    let Some(name) = names.iter().find(|name| hir.condition(name).is_some() && !is_claim(name))
+    else {
+        return Ok(());
+    };
+    Err(Error::input(format!("`{name}` is a condition, which claims nothing"))
+        .help(format!("`--reach {name}` finds a run in which it is true")))
 }
 
 /// Whether `--reach` takes a name.

@@ -117,6 +117,7 @@ impl Selection {
             found.map(|expectation| expectation.verdict)
         };
         let asked = [&only[..], checked].concat();
+        reach::refuse_conditions(&deployment.analysis.hir, &asked)?;
         let listed = table.into_iter().flatten().map(|expectation| &expectation.claim.text);
         let named: Vec<String> = asked.iter().chain(listed).cloned().collect();
         let mut expectations = Vec::new();

@@ -71,6 +71,7 @@ impl Settings {
         let mut search = self.search.clone();
         let goal = match &self.question {
             Question::Claims(named) => {
+                reach::refuse_conditions(hir, named)?;
                 // Nodes do not run processes that send nothing. So their faults must not undo the
                 // steps of others, and an upgrade must not see their states.
                 if !search.allows_faults && self.upgrade.is_none() {

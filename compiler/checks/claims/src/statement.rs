@@ -10,6 +10,7 @@ use evc_hir::scope::{Scope, bind, resolved};
 use evc_hir::semantics::{parameters, suppositions, without_conclusion};
 use evc_hir::{
     Expr, ExprKind, Guarantee, Hir, LocalId, ParamId, Pat, PatKind, Property, PropertyId,
+    PropertyKind,
 };
 use evc_reference::Claim;
 
@@ -107,7 +108,12 @@ impl Translation<'_> {
 
     fn property(&mut self, property: &Property, statement: Statement) -> Built {
         let Some(hypotheses) = property.hypotheses() else {
-            return Err(Refused::new("it is about the end of a run"));
+            return Err(Refused::new(match property.kind {
+                PropertyKind::Convergence | PropertyKind::MapConvergence => {
+                    "it is about the end of a run"
+                }
+                _ => "it is about the states of several nodes: use `evc verify`",
+            }));
         };
         let (params, single) = suppositions(self.hir, property);
         let mut parts =

@@ -3,8 +3,8 @@
 
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{
-    Builtin, Component, DefId, Expr, ExprKind, Guarantee, Hir, Local, LocalId, MessageId, Property,
-    PropertyId, Quantifier,
+    Builtin, Component, DefId, Expr, ExprKind, Guarantee, Hir, Local, LocalId, MessageId,
+    Quantifier,
 };
 use evc_reference::Claim;
 
@@ -38,10 +38,9 @@ pub enum NoGoal {
 /// # Errors
 /// If the name is none of these.
 pub fn never(hir: &mut Hir, name: &str) -> Result<Claim, NoGoal> {
-    let is_condition = |it: &Property| !it.is_claim() && it.include.is_none() && it.name == name;
     // As a claim, a condition already says that no run reaches it.
-    if let Some(index) = hir.properties.iter().position(is_condition) {
-        return Ok(Claim::Property(PropertyId(index as u32)));
+    if let Some(condition) = hir.condition(name) {
+        return Ok(Claim::Property(condition));
     }
     let happens = goal(hir, name)?;
     let proposition = negated(hir, happens);

@@ -163,8 +163,8 @@ pub struct Arguments {
     /// repeatable
     #[arg(long, value_name = "NAME")]
     check: Vec<String>,
-    /// Instead of checking properties, find a shortest run in which this happens: a proposition
-    /// becomes true, a class produces a value, or a message is received
+    /// Instead of checking properties, find a shortest run in which this happens: a condition or a
+    /// proposition becomes true, a class produces a value, or a message is received
     #[arg(
         long,
         value_name = "NAME",

@@ -7,6 +7,7 @@ mod explorer;
 mod forgetting;
 mod growth;
 mod halted;
+mod heads;
 mod liars;
 mod limits;
 mod mixed;

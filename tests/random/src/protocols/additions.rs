@@ -100,13 +100,23 @@ pub fn add_restarts(protocol: &mut Protocol, rng: &mut Rng) {
 /// Adds an invariant, a convergence and the condition `seen`, whose heads bind states and undelivered
 /// messages. For `KIND` = `invariant` and `convergence`, it also adds `KIND_on_two` with an older
 /// head, and `KIND_on_all`, which says the same with `forall`.
+///
+/// The condition `inside` holds in most first states, so it can be a bound. The invariant
+/// `stays_inside` has the same text. The condition `anywhere` reads as much, but is always true.
 pub fn add_heads(protocol: &mut Protocol, rng: &mut Rng) {
     let mut declarations = "class Several = (\\slf. \\p. \\r. {p; r.one}) o (P'state, R'state) ;;\n\
                             let weight (w : (Loc * Int) Bag) = bag-size w + bag-size {n | (l, n) in w, n > 0} ;;\n"
         .to_owned();
     for property in ["invariant joint", "convergence settles", "condition seen"] {
-        declarations += &format!("{property} on {} ;;\n", head_with_body(rng));
+        let relation = pick(&["<=", "<=", "<>", "=", ">"], rng);
+        let limit = rng.below(3);
+        declarations += &format!("{property} on {} {relation} {limit} ;;\n", head_with_sum(rng));
     }
+    let bound = format!("{} <= {}", head_with_sum(rng), rng.below(4));
+    declarations += &format!(
+        "condition inside on {bound} ;;\ninvariant stays_inside on {bound} ;;\n\
+         condition anywhere on {bound} + 1000000 ;;\n"
+    );
     for kind in ["invariant", "convergence"] {
         let class = pick(&["S", "T", "P'state", "Same"], rng);
         let relation = pick(&["x = y", "x <= y + 1", "x = y or x * y = 0"], rng);
@@ -137,8 +147,9 @@ pub fn add_heads(protocol: &mut Protocol, rng: &mut Rng) {
     }
 }
 
-/// Draws one to three binders, and a body that compares numbers which it reads from all of them.
-fn head_with_body(rng: &mut Rng) -> String {
+/// Draws one to three binders, and a number that is computed from all of them, as in
+/// `all v0 in x'undelivered == weight v0`.
+fn head_with_sum(rng: &mut Rng) -> String {
     let mut binders = Vec::new();
     let mut numbers = Vec::new();
     for index in 0..=rng.below(3) {
@@ -158,6 +169,5 @@ fn head_with_body(rng: &mut Rng) -> String {
         }
     }
     let operator = pick(&[" + ", " + ", " - "], rng);
-    let relation = pick(&["<=", "<=", "<>", "=", ">"], rng);
-    format!("{} == {} {relation} {}", binders.join(" and "), numbers.join(operator), rng.below(3))
+    format!("{} == {}", binders.join(" and "), numbers.join(operator))
 }

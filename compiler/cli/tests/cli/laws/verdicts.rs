@@ -25,6 +25,7 @@ use super::campaign::{self, now};
 use crate::solver::has_solver;
 
 mod arguments;
+mod bounds;
 mod case;
 mod contexts;
 mod deadlines;
@@ -68,6 +69,7 @@ const STATES: Comparison = Comparison { generate: about_states, ..VERDICTS };
 const INVARIANTS: Comparison =
     Comparison { generate: |rng| stateful::protocol(rng).protocol, compare: invariants::compare };
 const HEADS: Comparison = Comparison { generate: heads::protocol, compare: heads::compare };
+const BOUNDS: Comparison = Comparison { compare: bounds::compare, ..HEADS };
 const PROOFS_ABOUT_STATES: Comparison = Comparison { generate: about_states, ..PROOFS };
 const RELATIONS: Comparison =
     Comparison { generate: contexts::protocol, compare: relations::check };
@@ -211,6 +213,7 @@ mod first_seed {
     }
 
     tests! {
+        bounds: BOUNDS,
         deadlines: DEADLINES,
         fairness: FAIRNESS,
         following: FOLLOWING,
@@ -264,6 +267,27 @@ fn heads_on_all_agree_with_the_definition_the_older_heads_and_the_queue() {
         "twins: convergence verified",
         "twins: convergence violated",
         &format!("queue: {}", heads::EQUAL_QUEUE),
+    ] {
+        assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
+fn verdicts_inside_a_bound_are_those_of_the_definition() {
+    let tally = compare(0..PROTOCOLS, "bounds", BOUNDS);
+    assert_eq!(tally.differences, 0, "see above");
+    for word in [
+        "definition: held, all runs",
+        "definition: violated, all runs",
+        "definition: vacuous, all runs",
+        "a bound that is always true: verified",
+        "a bound that is always true: violated",
+        "no bound: violated",
+        "mixed runs: violated",
+        "random runs: verified",
+        "cut states: verified",
+        "cut states: violated",
     ] {
         assert!(tally.verdicts.contains_key(word), "{word}: {tally:?}");
     }
@@ -580,6 +604,12 @@ fn states_for_long() {
 #[ignore = "campaign"]
 fn heads_for_long() {
     compare_for_long("heads-for-long", HEADS);
+}
+
+#[test]
+#[ignore = "campaign"]
+fn bounds_for_long() {
+    compare_for_long("bounds-for-long", BOUNDS);
 }
 
 #[test]

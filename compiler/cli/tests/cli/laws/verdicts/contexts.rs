@@ -1,8 +1,9 @@
 //! Contexts: features that both verifications of a law get, so that the law meets them. A context
-//! changes no verdict, or only leaves it open.
+//! changes both verdicts alike, or only leaves them open.
 
 use evc_random::{
-    Protocol, add_global_invariants, add_keyed_calls, add_leases, add_local, add_restarts, variants,
+    Protocol, add_global_invariants, add_heads, add_keyed_calls, add_leases, add_local,
+    add_restarts, variants,
 };
 use evc_runtime::rng::Rng;
 
@@ -10,14 +11,14 @@ use super::input::Input;
 use super::laws::{Instance, Relation, pick};
 
 /// A random protocol, which may also have deadlines, `Local`, calls with keys, global invariants,
-/// and restarts.
+/// restarts, and heads about the whole system.
 pub fn protocol(rng: &mut Rng) -> Protocol {
     let mut protocol = evc_random::protocol(rng);
     if rng.below(3) == 0 {
         protocol = Input::new(protocol).without("--delays").protocol;
         add_leases(&mut protocol, rng);
     }
-    for add in [add_local, add_keyed_calls, add_global_invariants, add_restarts] {
+    for add in [add_local, add_keyed_calls, add_global_invariants, add_restarts, add_heads] {
         if rng.below(4) == 0 {
             add(&mut protocol, rng);
         }
@@ -43,7 +44,22 @@ pub fn add(mut instance: Instance, rng: &mut Rng) -> Instance {
             }
         }
     }
+    if rng.below(2) == 0 {
+        bounded(&mut instance);
+    }
     instance
+}
+
+/// Gives both verifications the same bound on states, if their texts have the condition for it.
+fn bounded(Instance { first, second, relation }: &mut Instance) {
+    let has_condition =
+        |input: &Input| input.protocol.specification.contains("\ncondition inside on ");
+    // A condition reads no liar, so a liar would change the bound.
+    let changes_bound = matches!(relation, Relation::Liar(_));
+    if has_condition(first) && has_condition(second) && !changes_bound {
+        *first = first.bounded_by("inside");
+        *second = second.bounded_by("inside");
+    }
 }
 
 /// Moves each text into a file that another one includes.

@@ -14,6 +14,7 @@ use evc_verify::{Conclusion, End};
 use super::case::{Case, Compared};
 use super::laws::pick;
 use super::verification::{Verification, told};
+use super::witnesses::is_assumed;
 use crate::laws::arguments::parse;
 
 /// The number of simulated runs of each protocol, and their greatest number of steps.
@@ -55,7 +56,8 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
         if found.end != End::Any || !matches!(verdicts[..], [Verdict::Violated(_)]) {
             continue;
         }
-        if needs_other_order(&verification.reference, *claim) {
+        // A mixed run goes on after the trace, and its later events may break an assumption.
+        if is_assumed(case) || needs_other_order(&verification.reference, *claim) {
             continue;
         }
         let name = verification.reference.name(*claim);

@@ -61,6 +61,14 @@ impl Input {
         input
     }
 
+    /// This input with a condition as its bound on states.
+    pub fn bounded_by(&self, condition: &str) -> Self {
+        let mut input = self.clone();
+        let table = format!("[verify]\nbound = \"{condition}\"\n");
+        input.protocol.configuration = self.protocol.configuration.replace("[verify]\n", &table);
+        input
+    }
+
     /// This input with any delays and without liars, which other options need.
     pub fn plain(&self) -> Self {
         self.without("--delays").honest()

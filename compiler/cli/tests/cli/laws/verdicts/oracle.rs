@@ -4,6 +4,7 @@
 //! It shares neither states, reductions nor the translation of claims with `evc verify`.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use evc_api::{Error, Result};
 use evc_deployment::{Client, Deployment, machines};
@@ -26,6 +27,9 @@ const STEPS_MAX: usize = 24;
 
 /// How many messages are duplicated, and how many lies are told, if there may be any number.
 const REPETITIONS: u32 = 2;
+
+/// The invariant that has the text of the bound, in each protocol that has a bound.
+pub const INSIDE: &str = "stays_inside";
 
 /// Runs of a protocol, including their prefixes.
 pub struct Runs<'a> {
@@ -106,12 +110,8 @@ impl<'a> Runs<'a> {
         for player in &self.all {
             let trace = player.trace();
             let waiting = player.waiting();
-            let is_complete = player.stops.allow(&waiting);
-            let first_messages = player.deployment.first_messages(reference);
-            let run = Run::of(&trace)
-                .expect("it was simulated")
-                .among(player.deployment.config.internal())
-                .beginning_with(first_messages.expect("the run has begun with them"));
+            let is_complete = !player.is_cut && player.stops.allow(&waiting);
+            let run = player.run(reference);
             let run = if is_complete { run.ended(waiting) } else { run };
             // An assumption that holds for the values of a run may fail for others.
             let assumed = reference.judge(&run, assumption.as_slice());
@@ -190,6 +190,10 @@ struct Player<'a> {
     world: World<Machine, Messages>,
     records: Vec<Record>,
     incidents: Vec<Incident>,
+    /// The definition that judges the invariant [`INSIDE`], if the configuration has a bound.
+    bound: Option<Rc<Reference>>,
+    /// Whether the run has left the bound, so that it neither goes on nor ends.
+    is_cut: bool,
 }
 
 impl<'a> Player<'a> {
@@ -218,7 +222,11 @@ impl<'a> Player<'a> {
         network.duplicate = network.duplicate.min(REPETITIONS);
         network.lies = if deployment.liars.is_empty() { 0 } else { network.lies.min(REPETITIONS) };
         let stops = stops.clone();
+        let has_bound = deployment.configuration.suite.bound.is_some();
+        let bound = has_bound.then(|| without_assumptions(deployment).reference()).transpose()?.map(Rc::new);
         Ok(Self {
+            bound,
+            is_cut: false,
             deployment,
             network,
             stops,
@@ -248,6 +256,23 @@ impl<'a> Player<'a> {
         trace.with_incidents(self.incidents.clone()).with_liars(self.deployment.liars.clone())
     }
 
+    /// The run so far, as the definition represents it.
+    fn run(&self, reference: &Reference) -> Run {
+        let first_messages = self.deployment.first_messages(reference);
+        Run::of(&self.trace())
+            .expect("it was simulated")
+            .among(self.deployment.config.internal())
+            .beginning_with(first_messages.expect("the run has begun with them"))
+    }
+
+    /// Whether some moment of the run is outside the bound.
+    fn has_left_bound(&self) -> bool {
+        self.bound.as_ref().is_some_and(|reference| {
+            let inside = reference.claim(INSIDE).expect("a text with a bound has this invariant");
+            matches!(reference.judge(&self.run(reference), &[inside])[..], [Verdict::Violated(_)])
+        })
+    }
+
     /// The nodes at which something has to happen in the end.
     fn waiting(&self) -> BTreeSet<Loc> {
         let is_fair = self.deployment.analysis.hir.messages.iter().any(|message| message.is_fair());
@@ -259,6 +284,9 @@ impl<'a> Player<'a> {
     fn moves(&self) -> Vec<Move> {
         let Network { drop, duplicate, crash, lies, links, .. } = self.network;
         let mut moves = Vec::new();
+        if self.is_cut {
+            return moves;
+        }
         for own in self.deliverable() {
             let is_remote = own.from != Some(own.to) && !is_boot(&own);
             let is_linked = links == Links::Fifo && own.linked;
@@ -340,6 +368,7 @@ impl<'a> Player<'a> {
                 Step::Incident(incident) => next.incidents.push(incident),
             }
         }
+        next.is_cut = next.has_left_bound();
         let pending = next.world.pending();
         let copies = |own: &Pending| {
             let same = |other: &&Pending| {
@@ -376,4 +405,13 @@ impl<'a> Player<'a> {
 /// Whether a message is that of a boot or a restart, which its node handles first.
 fn is_boot(own: &Pending) -> bool {
     own.header == Header::boot() || own.header.is_restarted()
+}
+
+/// Removes the assumptions from each property, because a bound ignores them.
+fn without_assumptions(deployment: &Deployment) -> Deployment {
+    let mut changed = deployment.clone();
+    for property in &mut changed.analysis.hir.properties {
+        property.assumptions.clear();
+    }
+    changed
 }

@@ -19,7 +19,7 @@ struct Feature {
     is_in: fn(&Instance) -> bool,
 }
 
-const FEATURES: [Feature; 25] = [
+const FEATURES: [Feature; 27] = [
     Feature { name: "liars", is_in: |it| has_option(it, "--byzantine") },
     Feature { name: "upgrades", is_in: |it| either(it, |input| input.old.is_some()) },
     Feature { name: "deadlines", is_in: |it| has_text(it, " within ") },
@@ -33,6 +33,8 @@ const FEATURES: [Feature; 25] = [
     Feature { name: "refinements", is_in: |it| has_text(it, "\nrefines ") },
     Feature { name: "linearizability", is_in: has_calls },
     Feature { name: "global invariants", is_in: |it| has_text(it, "\ninvariant two ") },
+    Feature { name: "undelivered messages", is_in: |it| has_text(it, "'undelivered") },
+    Feature { name: "a bound", is_in: |it| it.first.protocol.configuration.contains("\nbound = ") },
     Feature { name: "volatile state", is_in: |it| has_text(it, "\nvolatile ") },
     Feature { name: "fairness", is_in: |it| has_text(it, "fair action ") },
     Feature { name: "proof", is_in: |it| compares(it, "proof") },
@@ -47,8 +49,8 @@ const FEATURES: [Feature; 25] = [
     Feature { name: "a limit of time", is_in: |it| it.relation == Relation::Interrupted },
 ];
 
-/// The pairs that `evc verify` refuses.
-const REFUSED: [Pair; 1] = [["liars", "upgrades"]];
+/// The pairs that `evc verify` refuses. A condition of an included text cannot be a bound.
+const REFUSED: [Pair; 2] = [["liars", "upgrades"], ["includes", "a bound"]];
 
 /// The names of two features, in the order of their list.
 type Pair = [&'static str; 2];

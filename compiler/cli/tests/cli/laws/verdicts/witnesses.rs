@@ -169,7 +169,7 @@ pub fn proofs(case: &Case) -> Compared<Vec<String>> {
 }
 
 /// Whether the specification has an assumption.
-fn is_assumed(case: &Case) -> bool {
+pub fn is_assumed(case: &Case) -> bool {
     case.input.protocol.specification.contains("assume ")
 }
 
@@ -185,7 +185,10 @@ impl Witnesses {
             Environment::CompleteRuns => own.complete.as_ref(),
         };
         // An assumption speaks of the run so far, so a later event can excuse a violation.
-        let is_violated = own.complete.is_some() || is_assumed(case) && own.prefix.is_some();
+        // And a prefix may have no complete run inside a bound.
+        let has_bound = case.input.protocol.configuration.contains("\nbound = ");
+        let counts_prefixes = is_assumed(case) || has_bound;
+        let is_violated = own.complete.is_some() || counts_prefixes && own.prefix.is_some();
         let is_property = matches!(judgement.claim, Claim::Property(_));
         match (word(&judgement.status), counterexample) {
             (verdict @ ("held" | "vacuous"), Some(run)) => {
