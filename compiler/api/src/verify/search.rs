@@ -249,10 +249,12 @@ impl Case {
     /// condition.
     pub(crate) fn brief(
         search: evc_verify::Settings,
-        deployment: evc_deployment::Deployment,
+        mut deployment: evc_deployment::Deployment,
         is_wanted: impl Fn(&Reference, Claim) -> bool,
         host: &dyn Host,
     ) -> Result<Self> {
+        // A bound is only for `evc verify`, whose report names it.
+        deployment.configuration.suite.bound = None;
         let scope = scope(search, deployment, host)?;
         let reference = scope.deployment.reference()?;
         let mut claims = reference.claims();

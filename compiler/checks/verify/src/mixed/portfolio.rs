@@ -10,6 +10,7 @@ use evc_search::{Coverage, Progress};
 
 use super::series::{Allowance, Series};
 use crate::budget::{self, STATES_FOR_MIXED_STEP};
+use crate::confirm::counterexample::End;
 use crate::error::{Outcome, VerifyError};
 use crate::plan::findings::Findings;
 use crate::scope::mixing::Share;
@@ -32,6 +33,8 @@ pub(crate) struct Portfolio {
     reported_work: u64,
     /// The work of all searches after which the next turn comes.
     next_turn: u64,
+    /// Whether the runs have had a turn beside a large search.
+    is_large: bool,
     /// Whether liars send only a sample of their lies.
     is_sampled: bool,
     /// The progress of the search at the last turn.
@@ -51,6 +54,7 @@ impl Portfolio {
             current_work: 0,
             reported_work: 0,
             next_turn: if is_sampled { budget::LARGE_WITH_SAMPLE } else { budget::SMALL },
+            is_large: false,
             is_sampled,
             progress: Progress::default(),
             widest: Progress::default(),
@@ -64,9 +68,11 @@ impl Portfolio {
         bounds.mixing.share == Share::Part && bounds.route.is_none() && bounds.depth_max.is_none()
     }
 
-    /// Whether the runs have a result that makes further rounds pointless.
+    /// Whether the runs have a result that makes further rounds pointless. A run that violates a
+    /// liveness property stays long, so a search that is not large yet looks for a shorter one.
     pub(crate) fn is_decisive(&self) -> bool {
-        self.error.is_some() || self.series.as_ref().is_some_and(Series::has_found)
+        let found = self.series.as_ref().and_then(Series::counterexample);
+        self.error.is_some() || found.is_some_and(|found| found.end == End::Any || self.is_large)
     }
 
     /// Takes the turns that are due by now, and says whether the search goes on.
@@ -86,14 +92,14 @@ impl Portfolio {
                 return ControlFlow::Break(());
             }
             self.progress = *progress;
-            let has_share = self.is_sampled || self.next_turn >= budget::LARGE;
-            let steps = if has_share { self.work_in_steps(task, grows) } else { 0 };
+            self.is_large = self.is_sampled || self.next_turn >= budget::LARGE;
+            let steps = if self.is_large { self.work_in_steps(task, grows) } else { 0 };
             let allowance =
                 Allowance { steps: steps / STATES_FOR_MIXED_STEP, work: self.real_work() };
             self.error = self.go_on(task, allowance, meter).err();
             self.next_turn = if self.is_decisive() {
                 budget::SHORTEST_RUN.of(self.next_turn)
-            } else if has_share {
+            } else if self.is_large {
                 self.next_turn + self.next_turn / 4
             } else {
                 budget::LARGE

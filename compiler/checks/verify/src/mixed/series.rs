@@ -140,6 +140,11 @@ impl Series {
         self.found.is_some()
     }
 
+    /// Returns the run with a violation or a fault, if one was found.
+    pub(super) fn counterexample(&self) -> Option<&Found> {
+        self.found.as_ref().map(|(_, found)| found)
+    }
+
     /// Makes runs until they have used an allowance, or the series is over.
     pub(super) fn go_on(
         &mut self,

@@ -17,7 +17,7 @@ struct Mistake {
     claim: &'static str,
 }
 
-const MISTAKES: [Mistake; 14] = [
+const MISTAKES: [Mistake; 16] = [
     Mistake { protocol: "tally", right: "= (sum + n,", wrong: "= (n,", claim: "only_grows" },
     // The backup adds a repeated request again.
     Mistake {
@@ -43,10 +43,12 @@ const MISTAKES: [Mistake; 14] = [
         claim: "stops_asking",
     },
     Mistake { protocol: "tickets", right: "s.next + 1", wrong: "s.next", claim: "behind" },
+    Mistake { protocol: "bank", right: "(2 - fee)", wrong: "(1 - fee)", claim: "conserved" },
+    Mistake { protocol: "ring", right: "!mistake or", wrong: "mistake or", claim: "goes_on" },
 ];
 
-/// The protocols that the tutorial shows with a mistake. Its exercises correct them.
-const WRONG: [&str; 2] = ["seats", "shop"];
+/// The protocols that the manual shows with a mistake.
+const WRONG: [&str; 4] = ["commit", "lamp", "seats", "shop"];
 
 /// A configuration for the guide to proofs, which has none.
 const TICKETS: &str = "locations = { s = '127.0.0.1:7001' }

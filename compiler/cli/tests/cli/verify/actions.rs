@@ -14,7 +14,7 @@ fn an_algorithm_over_shared_variables_has_its_published_number_of_states() {
     let ended = run(&["verify", VOTING]);
     assert_eq!(ended.status, Some(0), "{ended:?}");
     assert!(ended.out.contains("\nvoting: 6962 states, 27726 transitions"), "{}", ended.out);
-    assert!(ended.out.contains("guarantee agreement: held\nverified: "), "{}", ended.out);
+    assert!(ended.out.contains("\nguarantee agreement: held\n"), "{}", ended.out);
 }
 
 #[test]

@@ -17,8 +17,7 @@ const BOUND_ON_STATES: &str = "[verify]\nbound = \"modest\"\n";
 const BOUND_ON_MESSAGES: &str = "[verify]\nbound = \"calm\"\n";
 
 /// Clients that give the bank infinitely many states.
-const ENDLESS_CLIENTS: &str =
-    "[[clients]]\nto = [\"a\", \"b\"]\nheader = \"pay\"\nvalues = [\"a\", \"b\"]\ntimes = \"any\"\n";
+const ENDLESS_CLIENTS: &str = "[[clients]]\nto = [\"a\", \"b\"]\nheader = \"pay\"\nvalues = [\"a\", \"b\"]\ntimes = \"any\"\n";
 
 /// Runs a command on the bank, with more text at the end of its configuration. Checks the exit
 /// status and a part of the output, and returns the output.
@@ -103,7 +102,12 @@ fn mixed_runs_check_all_heads_and_end_at_a_bound() {
     }
     assert_prints("", &format!("verify --only drained --drop 1 {mixed}"), 1, "drained: violated");
     let command = format!("verify --only settled --with fee=5 {mixed}");
-    assert_prints("[verify]\nbound = \"unpaid\"\n", &command, 3, "no mixed run went on without failures");
+    assert_prints(
+        "[verify]\nbound = \"unpaid\"\n",
+        &command,
+        3,
+        "no mixed run went on without failures",
+    );
 }
 
 #[test]
@@ -183,7 +187,8 @@ fn proofs_refuse_several_classes_and_messages_and_ignore_the_bound() {
             let command = format!("prove --check {claim}");
             assert_prints(configuration, &command, 3, &format!("{claim}: not evaluated"));
         }
-        assert_prints(configuration, "prove --check solvent -c bank.toml --with fee=5", 1, "violated");
+        let mistaken = "prove --check solvent -c bank.toml --with fee=5";
+        assert_prints(configuration, mistaken, 1, "solvent: violated");
     }
 }
 
@@ -200,6 +205,7 @@ fn large_searches_name_the_reductions_that_they_lack() {
     expect!["not reduced by `alike`, `order`, `symmetry` and `saturation`: undelivered messages are counted"].assert_eq(&disabled("", "ordered"));
     expect![[r#"
         not reduced by `alike`: the analysis of each process alone has reached a limit
-        not reduced by `order`, `symmetry` and `saturation`: the bound reads each state"#]].assert_eq(&disabled(BOUND_ON_STATES, "paid_for"));
+        not reduced by `order`, `symmetry` and `saturation`: the bound reads each state"#]]
+    .assert_eq(&disabled(BOUND_ON_STATES, "paid_for"));
     expect!["not reduced by `alike`, `order`, `symmetry` and `saturation`: undelivered messages are counted"].assert_eq(&disabled(BOUND_ON_MESSAGES, "paid_for"));
 }

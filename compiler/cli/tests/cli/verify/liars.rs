@@ -36,7 +36,7 @@ fn one_liar_breaks_what_bears_crashes() {
     let given = ["verify", SPEC, "--config", CONFIG, "--byzantine", "p4", "--trace", trace];
     let ended = run(&given);
     assert_eq!(ended.status, Some(1), "{ended:?}");
-    for said in ["liars: `p4` may send any of ", "(p4 lies)", "guarantee validity: violated"] {
+    for said in ["liars: `p4` may send any of ", "(p4 lies)", "\nviolates guarantee "] {
         assert!(ended.out.contains(said), "{said}: {ended:?}");
     }
     let replayed = run(&["sim", SPEC, "--config", CONFIG, "--replay", trace]);

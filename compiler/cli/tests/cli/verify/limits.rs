@@ -65,10 +65,10 @@ fn processes_that_grow_without_end_are_not_followed_by_themselves() {
     let handlers = "invariant positive: held at each node by itself";
     for (specification, lines) in [(SUMS, sums), (HANDLERS, handlers)] {
         let ended = verify(&folder, specification, &[1], &[]);
-        let last = "verified: in every state, with messages delayed or lost\n";
-        let end = format!("{lines}\n{last}");
-        assert!(verify(&folder, specification, &[1], &["--plain"]).out.ends_with(&end));
-        assert!(ended.out.ends_with(&end), "{}{}", ended.out, ended.err);
+        let last = "\nverified: in every state, with messages delayed or lost\n";
+        for Ended { out, err, .. } in [ended, verify(&folder, specification, &[1], &["--plain"])] {
+            assert!(out.contains(lines) && out.ends_with(last), "{out}{err}");
+        }
     }
     let ended = verify(&folder, SUMS, &[3, 4], &[]);
     assert!(ended.out.contains("invariant small: violated"), "{}", ended.out);
@@ -97,6 +97,7 @@ fn more_local_transitions_prove_more() {
         compiled as defined: 1 local transition, all that were searched
         invariant small: held at each node by itself
         never happens: the message `done`
+        ends: 50 of 50 random runs come to a state in which nothing can happen; see `evc doc deadlock`
         verified: in every state, with messages delayed or lost
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &[]).out);
@@ -107,6 +108,7 @@ fn more_local_transitions_prove_more() {
         compiled as defined: 1000 local transitions, all that were searched
         invariant small: held at each node by itself
         never happens: the message `done`
+        ends: 50 of 50 random runs come to a state in which nothing can happen; see `evc doc deadlock`
         verified: for any loss, duplication and delay
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &["--local", "2000"]).out);
@@ -183,7 +185,7 @@ fn time_that_is_over_ends_a_search() {
         invariant small: no violation found
         deep mistakes: `--search mixed` spends all the time on long random runs
         left out: some runs, because the search needs more than 0 seconds
-        incomplete: the search needs more than 0 seconds. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited
+        incomplete: the search needs more than 0 seconds. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited; this was the search for `small`
     "#]].assert_eq(&ended.out);
     assert_eq!(ended.status, Some(3));
 }
@@ -212,6 +214,7 @@ fn a_circle_among_many_states_is_shown_soon() {
     expect![[r#"
         configuration: config.toml
         balls: 15625 states, 93750 transitions, depth 24; 30 local transitions
+        beside the search: 4 mixed runs, 5978 steps; 1 went on without failures
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `n` may stop; none restarts
         liveness properties have to hold if no message is lost and no node stops

@@ -223,7 +223,10 @@ impl<'a> Player<'a> {
         network.lies = if deployment.liars.is_empty() { 0 } else { network.lies.min(REPETITIONS) };
         let stops = stops.clone();
         let has_bound = deployment.configuration.suite.bound.is_some();
-        let bound = has_bound.then(|| without_assumptions(deployment).reference()).transpose()?.map(Rc::new);
+        let bound = has_bound
+            .then(|| without_assumptions(deployment).reference())
+            .transpose()?
+            .map(Rc::new);
         Ok(Self {
             bound,
             is_cut: false,
