@@ -1,5 +1,5 @@
-//! The keys `claims` and `bound` of `[verify]`, and the tables `[verify.expect]` and `[verify.scenarios]`,
-//! which make a test suite of a configuration.
+//! The keys `claims` and `bound` of `[verify]`, and the tables `[verify.expect]` and
+//! `[verify.scenarios]`, which make a test suite of a configuration.
 
 use crate::failures::Failures;
 use crate::text::{Text, Word};

@@ -4,6 +4,7 @@ use evc_base::{counted, joined};
 use evc_chart::sequence::{self, Chart};
 use evc_reference::Claim;
 use evc_reference::judge::Violation;
+use evc_search::Network;
 use evc_verify::{End, FalseLemma, Found, Length};
 
 use super::case::Case;
@@ -22,6 +23,10 @@ pub(super) fn steps(chart: &Chart, style: &Style) -> String {
     let list = sequence::steps(&chart.folded(STEPS_EVENTS_MAX), &style.palette);
     format!("{}\n{list}", style.draw(chart))
 }
+
+/// The warning for a counterexample that may be due to `--copies`.
+const DROPPED_COPIES: &str = "A copy that `--copies` has dropped stays undelivered for ever, so this \
+                              run may need a loss. A `bound` limits the copies without losing any.\n";
 
 impl Case {
     /// The counterexample as a test for a project that contains the specification as Rust.
@@ -152,7 +157,10 @@ impl Case {
         let part = part.map(|part| format!("At the end, {}.\n", part.spelled(hir)));
         let part = part.unwrap_or_default();
         let fairness = self.starvation(found.end) + &self.postponement(found.end);
-        format!("{what}\n{facts}{stops}{why}\n{part}{fairness}")
+        let may_drop_copies = self.scope.bounds.given.copies != Network::ANY
+            && !self.reference.undelivered_headers(claim).is_empty();
+        let copies = if may_drop_copies { DROPPED_COPIES } else { "" };
+        format!("{what}\n{facts}{stops}{why}\n{part}{fairness}{copies}")
     }
 
     /// The sentence on the enabled actions that a run never takes, if there are any.

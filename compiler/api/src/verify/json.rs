@@ -166,7 +166,7 @@ impl Case {
             depth: coverage.depth,
             claims_at_limit: if limit.is_some() { self.claims_at_limit() } else { Vec::new() },
             limit,
-            cut_states: self.findings.cut_states,
+            cut_states: self.cut_states(),
             claims: claims.map(|judgement| self.claim(judgement)).chain(lemma).collect(),
             unreached: self.unreached(),
             ends: self.ends(),

@@ -83,7 +83,7 @@ impl Case {
             Some(_) => "a stall is suspected",
             None => "no mixed run has a violation",
         };
-        format!("{what}, {}", environment(self.scope.bounds.given))
+        format!("{what}, {}{}", environment(self.scope.bounds.given), self.clause_on_bound())
     }
 
     /// The verdict on such runs, which have ended at a limit.

@@ -88,7 +88,8 @@ pub fn follow(
     let mut settings = settings.clone();
     settings.search.route = None;
     settings.search.mixing.share = Share::All;
-    search_cases(deployment, &settings, selection, Some(trace), host, show)
+    // A bound could cut the trace short, and its mistake would then seem to be mended.
+    search_cases(&deployment.without_bound(), &settings, selection, Some(trace), host, show)
 }
 
 /// Reads the trace that mixed runs follow, and lets its requests arrive in a scope.

@@ -192,12 +192,18 @@ impl Selected {
 /// requires, and that the list `claims` leaves out no claim of `[verify.expect]`.
 fn check_names(suite: &Suite, reference: &Reference, deployment: &Deployment) -> Result {
     let tables = suite.expectations.iter().chain(suite.scenarios.iter().map(|it| &it.expectations));
+    let hir = &deployment.analysis.hir;
     let error = |claim: &Word| {
         let error: NoClaim = reference.claim(&claim.text).err()?;
         let found = Diagnostic::error(codes::CONFIG_SYNTAX, claim.span, error.to_string());
-        Some(found.here("not a claim").help(claim_help(&error)))
+        let name = &claim.text;
+        let help = if hir.condition(name).is_some() {
+            format!("a condition claims nothing: write `{name} = \"reached\"` in `[verify.expect]`")
+        } else {
+            claim_help(&error)
+        };
+        Some(found.here("not a claim").help(help))
     };
-    let hir = &deployment.analysis.hir;
     let mut errors: Vec<_> = suite.claims.iter().filter_map(error).collect();
     for evc_config::Expectation { claim, verdict } in tables.flatten() {
         let name = &claim.text;

@@ -9,7 +9,7 @@
 //! | module | has |
 //! |---|---|
 //! | `policy` | the disturbances of one run, as the slowness of each message |
-//! | `policy::patience` | those of a run in which timers and requests wait until the system is at rest |
+//! | `policy::patience` | those of a run in which timers and requests wait for a rest |
 //! | `scheduler` | the random phase of a run, which follows the policy |
 //! | `adversary` | the choice of lies in that phase |
 //! | `calm` | the second phase of some runs: without failures, so that requests can be served |

@@ -345,7 +345,9 @@ impl<'a> Plan<'a> {
             }
             _ => Some(states),
         });
-        Round { question, claims, reason: Reason::First, method, trial, due: 1 }
+        // Merging equal messages adds runs, and one of them could be the only one inside a bound.
+        let due = if self.whole.bound.is_some() { u32::MAX } else { 1 };
+        Round { question, claims, reason: Reason::First, method, trial, due }
     }
 
     /// The global invariants among some claims, if there are other claims too, and no liars.

@@ -100,9 +100,8 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     let defs = defs.filter(|def| def.include.is_none() && is_goal(def.scheme.ty));
     let messages = hir.messages.iter().filter(|message| message.include.is_none());
     let known = defs.map(|def| &def.name).chain(messages.map(|message| &message.name));
-    let conditions = hir.properties.iter().filter(|it| !it.is_claim() && it.include.is_none());
-    let known = known.chain(conditions.map(|condition| &condition.name));
-    Err(NoGoal::Unknown { name: name.to_owned(), known: known.map(ToString::to_string).collect() })
+    let known = known.map(ToString::to_string).chain(hir.conditions().map(|(name, _)| name));
+    Err(NoGoal::Unknown { name: name.to_owned(), known: known.collect() })
 }
 
 /// The proposition that a class produces a value at some event.

@@ -119,7 +119,9 @@ impl Counter {
         let mut triggers = Vec::new();
         for found in reference.handlers(&nodes) {
             // Handlers with the same name count as one, because a report cannot tell them apart.
-            let count = HandlerCount { process: found.process, on: found.class, reached: 0 };
+            let include = found.include.map(|id| format!("{}_", reference.hir()[id].name));
+            let process = include.unwrap_or_default() + &found.process;
+            let count = HandlerCount { process, on: found.class, reached: 0 };
             let known = handlers.iter().position(|other| other.has_name_of(&count));
             let handler = known.unwrap_or(handlers.len());
             if known.is_none() {

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Span;
-use evc_hir::{ClassForm, Component, Def, DefKind, Expr, ExprKind, Hir, MessageId};
+use evc_hir::{ClassForm, Component, Def, DefKind, Expr, ExprKind, Hir, IncludeId, MessageId};
 use evc_runtime::{Header, Loc};
 
 use crate::Reference;
@@ -15,6 +15,8 @@ use crate::heard::parts_at;
 pub struct Handler {
     /// The name of the process.
     pub process: String,
+    /// The include that declares the process, if it is not the specification itself.
+    pub include: Option<IncludeId>,
     /// `X`, as evml text.
     pub class: String,
     /// The messages at whose events `X` can have a value.
@@ -69,7 +71,13 @@ impl Reference {
                 let process = def.declared_name().to_owned();
                 let class_text = self.program.sources.quote(class.span);
                 let text = class_text.split_whitespace().collect::<Vec<_>>().join(" ");
-                let handler = Handler { process, class: text, messages, nodes: own.clone() };
+                let handler = Handler {
+                    process,
+                    include: def.include,
+                    class: text,
+                    messages,
+                    nodes: own.clone(),
+                };
                 found.insert((class.span, handler.messages.clone()), handler);
             }
         }

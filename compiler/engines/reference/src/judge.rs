@@ -8,6 +8,7 @@
 //! - `property` has the statement of each kind of property, and `supposition` the hypotheses that
 //!   all kinds share. `proposition` decides propositions, and `linearizable` decides the library's
 //!   proposition of that name.
+//! - `claims` lists the claims, with their names, kinds and texts.
 //! - `false_part` finds the part of a violated claim that is false.
 //! - `prefix` decides whether a violation in a cut run is final. Only a final violation counts.
 //! - `range` determines the values over which a quantifier ranges. If the proposition itself bounds
@@ -23,6 +24,7 @@
 
 mod call;
 mod candidates;
+mod claims;
 mod compared;
 mod conditions;
 mod conflict;
@@ -46,12 +48,9 @@ use std::ptr::from_ref;
 use std::sync::{Arc, PoisonError};
 
 use evc_base::Span;
-use evc_hir::semantics::{linearizability, name_of, parameters, without_conclusion};
+use evc_hir::semantics::{linearizability, parameters, without_conclusion};
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{
-    Connective, DefId, Expr, ExprKind, Guarantee, LocalId, ParamId, Property, PropertyId,
-    PropertyKind, Quantifier, Refinement,
-};
+use evc_hir::{DefId, Expr, ExprKind, LocalId, ParamId, Property, PropertyId};
 use evc_runtime::{Fault, Header, Value};
 
 use crate::equality::structure;
@@ -62,6 +61,7 @@ use crate::past::{Here, Past};
 use crate::run::{Happened, Life, Run};
 use crate::{Program, Reference, stack};
 
+use claims::conclusion;
 pub use conditions::Containment;
 use false_part::Assignment;
 pub use property::NodeValues;
@@ -135,229 +135,6 @@ impl Effort {
 }
 
 impl Reference {
-    /// The properties and guarantees of the specification, in order.
-    pub fn claims(&self) -> Vec<Claim> {
-        let hir = &self.program.hir;
-        let properties = self.properties().filter(|claim| !self.is_condition(*claim));
-        let guarantees = (0..hir.guarantees.len() as u32).map(Claim::Guarantee);
-        let refinements = (0..hir.refinements.len() as u32).map(Claim::Refinement);
-        properties.chain(guarantees).chain(refinements).collect()
-    }
-
-    /// Returns the conditions of the specification. As a claim, a condition says that no run
-    /// reaches it, so a run that violates the claim has reached the condition.
-    pub fn conditions(&self) -> Vec<Claim> {
-        self.properties().filter(|claim| self.is_condition(*claim)).collect()
-    }
-
-    fn properties(&self) -> impl Iterator<Item = Claim> + use<> {
-        (0..self.program.hir.properties.len() as u32).map(|at| Claim::Property(PropertyId(at)))
-    }
-
-    /// The propositions that the specification defines without a `guarantee`.
-    pub fn unclaimed(&self) -> Vec<String> {
-        let hir = &self.program.hir;
-        let is_claimed = |id: DefId| {
-            let is_it =
-                |expr: &Expr| matches!(expr.kind, ExprKind::Global(global, _) if global == id);
-            hir.guarantees.iter().flat_map(Guarantee::exprs).any(is_it)
-        };
-        let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
-        let defs = defs.filter(|(id, def)| {
-            let is_proposition = matches!(hir.types.view(def.scheme.ty), View::Con(Con::Prop, _));
-            is_proposition && def.include.is_none() && !is_claimed(*id)
-        });
-        defs.map(|(_, def)| def.name.to_string()).collect()
-    }
-
-    /// The property or proposition of that name.
-    ///
-    /// # Errors
-    /// If there is none, or the name denotes something else.
-    pub fn claim(&self, name: &str) -> Result<Claim, NoClaim> {
-        let claims = self.claims();
-        if let Some(claim) = claims.iter().find(|claim| self.name(**claim) == name) {
-            return Ok(*claim);
-        }
-        let hir = &self.program.hir;
-        let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
-        let defs: Vec<_> = defs.filter(|(_, def)| def.include.is_none()).collect();
-        let is_claim = |ty| matches!(hir.types.view(ty), View::Con(Con::Prop | Con::Bool, _));
-        match defs.iter().rev().find(|(_, def)| def.name == name) {
-            Some((id, def)) if is_claim(def.scheme.ty) => Ok(Claim::Definition(*id)),
-            Some((_, def)) => {
-                let ty = hir.types.show(def.scheme.ty);
-                Err(NoClaim::NoProposition { name: name.to_owned(), ty })
-            }
-            None => {
-                let defined = defs.iter().filter(|(_, def)| is_claim(def.scheme.ty));
-                let known = defined.map(|(_, def)| def.name.to_string());
-                let known = known.chain(claims.iter().map(|claim| self.name(*claim))).collect();
-                Err(NoClaim::Unknown { name: name.to_owned(), known })
-            }
-        }
-    }
-
-    /// The name of a claim. In an included specification, it is prefixed with the name of that
-    /// specification.
-    pub fn name(&self, claim: Claim) -> String {
-        let hir = &self.program.hir;
-        let (include, name) = match claim {
-            Claim::Property(id) => (hir[id].include, &hir[id].name),
-            Claim::Definition(id) => (hir[id].include, &hir[id].name),
-            Claim::Refinement(at) => return self.refinement(at).name.to_string(),
-            Claim::Guarantee(_) => match self.proposition(claim).map(|expr| &expr.kind) {
-                Some(ExprKind::Global(id, _)) => (hir[*id].include, &hir[*id].name),
-                Some(ExprKind::Param(id)) => (None, &hir[*id].name),
-                Some(ExprKind::Constant(id, _)) => (None, &hir[*id].name),
-                _ => return "proposition".to_owned(),
-            },
-        };
-        include.map_or_else(|| name.to_string(), |id| format!("{}_{name}", hir[id].name))
-    }
-
-    /// The place at which the text states a claim.
-    pub fn span(&self, claim: Claim) -> Span {
-        let hir = &self.program.hir;
-        match claim {
-            Claim::Property(id) => hir[id].span,
-            Claim::Definition(id) => hir[id].span,
-            Claim::Refinement(at) => self.refinement(at).span,
-            Claim::Guarantee(_) => self.proposition(claim).expect("a guarantee has one").span,
-        }
-    }
-
-    /// The proposition of a guarantee or a definition.
-    pub fn proposition(&self, claim: Claim) -> Option<&Expr> {
-        let hir = &self.program.hir;
-        match claim {
-            Claim::Guarantee(at) => Some(&hir.guarantees.get(at as usize)?.proposition),
-            Claim::Definition(id) => Some(&hir[id].body),
-            Claim::Property(_) | Claim::Refinement(_) => None,
-        }
-    }
-
-    /// The assumptions that restrict a claim: those above a property or a guarantee.
-    ///
-    /// # Panics
-    /// If the claim comes from another specification.
-    pub fn assumptions(&self, claim: Claim) -> &[Expr] {
-        let hir = &self.program.hir;
-        match claim {
-            Claim::Property(id) => &hir[id].assumptions,
-            Claim::Guarantee(at) => {
-                &hir.guarantees.get(at as usize).expect("a claim of this specification").assumptions
-            }
-            Claim::Definition(_) | Claim::Refinement(_) => &[],
-        }
-    }
-
-    /// The names of the assumptions of a claim.
-    pub fn assumed(&self, claim: Claim) -> Vec<&str> {
-        self.assumptions(claim).iter().map(|expr| name_of(&self.program.hir, expr)).collect()
-    }
-
-    /// Whether a claim says what holds from some time on.
-    pub fn is_convergence(&self, claim: Claim) -> bool {
-        let Claim::Property(id) = claim else { return false };
-        self.program.hir[id].kind.is_convergence()
-    }
-
-    /// Whether a claim stands for a condition.
-    pub fn is_condition(&self, claim: Claim) -> bool {
-        let Claim::Property(id) = claim else { return false };
-        self.program.hir[id].kind == PropertyKind::Condition
-    }
-
-    /// Whether a claim reads the current states of the nodes that run its classes: it is a global
-    /// invariant, or a convergence `on all`.
-    pub fn is_global(&self, claim: Claim) -> bool {
-        let Claim::Property(id) = claim else { return false };
-        self.program.hir[id].kind.is_global()
-    }
-
-    /// Returns the headers `m` for which the head of a claim has `m'undelivered`.
-    pub fn undelivered_headers(&self, claim: Claim) -> BTreeSet<Header> {
-        let Claim::Property(id) = claim else { return BTreeSet::new() };
-        self.undelivered_headers_of(&self.program.hir[id])
-    }
-
-    fn undelivered_headers_of(&self, property: &Property) -> BTreeSet<Header> {
-        let messages = property.binders().filter_map(|binder| binder.undelivered);
-        messages.map(|message| self.header(message).clone()).collect()
-    }
-
-    /// Whether a claim is an invariant about the values of several nodes at one moment.
-    pub fn is_global_invariant(&self, claim: Claim) -> bool {
-        let Claim::Property(id) = claim else { return false };
-        self.program.hir[id].kind.is_global_invariant()
-    }
-
-    /// Whether a convergence or a global invariant relates the values at two locations.
-    pub fn relates_two(&self, claim: Claim) -> bool {
-        let Claim::Property(id) = claim else { return false };
-        self.program.hir[id].second.is_some()
-    }
-
-    /// The keyword that declares the claim.
-    pub fn kind(&self, claim: Claim) -> &'static str {
-        match claim {
-            Claim::Property(id) => self.program.hir[id].kind.keyword(),
-            Claim::Guarantee(_) => "guarantee",
-            Claim::Definition(_) => "let",
-            Claim::Refinement(_) => "refines",
-        }
-    }
-
-    /// The statement of a claim as evml text on one line; for a property, only its body.
-    pub fn statement(&self, claim: Claim) -> String {
-        self.stated(claim).map_or_else(|text| text, |expr| self.text(expr))
-    }
-
-    /// The conclusion of a claim as evml text on one line: the part after `forall` and `=>`.
-    pub fn conclusion(&self, claim: Claim) -> String {
-        self.stated(claim).map_or_else(|text| text, |expr| self.text(conclusion(expr)))
-    }
-
-    /// The proposition of a claim; for a property, only the text of its body.
-    fn stated(&self, claim: Claim) -> Result<&Expr, String> {
-        let hir = &self.program.hir;
-        match claim {
-            Claim::Property(id) => Err(self.spelled(&hir[id].text.body, &hir[id].body)),
-            Claim::Definition(id) => Ok(&hir[id].body),
-            Claim::Refinement(at) => {
-                let Refinement { spec, steps, .. } = self.refinement(at);
-                let steps = steps.iter().map(|step| {
-                    format!("{} from {}", spec[step.action].name, self.text(&step.class))
-                });
-                Err(steps.collect::<Vec<_>>().join(" and "))
-            }
-            Claim::Guarantee(_) => match self.proposition(claim) {
-                Some(Expr { kind: ExprKind::Global(id, _), .. }) => Ok(&hir[*id].body),
-                Some(expr) => Ok(expr),
-                None => Err(String::new()),
-            },
-        }
-    }
-
-    fn text(&self, expr: &Expr) -> String {
-        self.program.sources.quote(expr.span).split_whitespace().collect::<Vec<_>>().join(" ")
-    }
-
-    /// Returns the `formatted` text of an expression, or its own text if that is inside Rust.
-    fn spelled(&self, formatted: &str, expr: &Expr) -> String {
-        if self.program.sources.is_respelled(expr.span) {
-            self.text(expr)
-        } else {
-            formatted.into()
-        }
-    }
-
-    fn refinement(&self, at: u32) -> &Refinement {
-        let refinements = &self.program.hir.refinements;
-        refinements.get(at as usize).expect("a claim of this specification")
-    }
-
     /// Checks some claims on a finished run.
     ///
     /// # Panics
@@ -418,16 +195,6 @@ impl Reference {
         };
         messages.into_iter().map(|message| self.header(message).clone()).collect()
     }
-}
-
-/// The part of a proposition after `forall` and `=>`.
-fn conclusion(mut expr: &Expr) -> &Expr {
-    while let ExprKind::Quantified(Quantifier::Forall, _, body)
-    | ExprKind::Logic(Connective::Implies, _, body) = &expr.kind
-    {
-        expr = body;
-    }
-    expr
 }
 
 /// Why a proposition cannot be decided.

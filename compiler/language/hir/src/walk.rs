@@ -435,10 +435,18 @@ pub struct BinderRef<'p> {
 }
 
 impl Hir {
-    /// Returns the condition with a name. Those of included specifications do not count.
+    /// Returns the conditions with their names. One of an include `x` has the prefix `x_`.
+    pub fn conditions(&self) -> impl Iterator<Item = (String, PropertyId)> {
+        let all = (0..).map(PropertyId).zip(&self.properties).filter(|(_, it)| !it.is_claim());
+        all.map(|(id, Property { name, include, .. })| match include {
+            Some(include) => (format!("{}_{name}", self[*include].name), id),
+            None => (name.to_string(), id),
+        })
+    }
+
+    /// Returns the condition with a name.
     pub fn condition(&self, name: &str) -> Option<PropertyId> {
-        let is_named = |it: &Property| !it.is_claim() && it.include.is_none() && it.name == name;
-        self.properties.iter().position(is_named).map(|index| PropertyId(index as u32))
+        self.conditions().find_map(|(own, id)| (own == name).then_some(id))
     }
 }
 

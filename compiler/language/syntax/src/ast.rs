@@ -4,8 +4,12 @@
 //! for infix expressions, and [`fixity`](crate::fixity) groups them, because users can declare
 //! operators. A tree that [`parse`](crate::parse) returns contains no `Run`.
 
+mod property_kind;
+
 use evc_base::Span;
 use smol_str::SmolStr;
+
+pub use self::property_kind::PropertyKind;
 
 /// A name as written, with its place.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -427,67 +431,6 @@ pub struct Binder {
     pub class: Name,
     /// The nodes after `@`.
     pub nodes: Option<Expr>,
-}
-
-/// The kinds of property.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum PropertyKind {
-    /// Every observed value satisfies the body.
-    Invariant,
-    /// At every moment, the values at any two different nodes satisfy the body.
-    PairInvariant,
-    /// At every moment, the maps from the nodes to their values satisfy the body.
-    MapInvariant,
-    /// From some time on, these maps satisfy the body.
-    MapConvergence,
-    /// It claims nothing: a run reaches it if these maps satisfy the body at some moment.
-    Condition,
-    /// Any two values in local order satisfy the body.
-    Ordering,
-    /// The same statement as an ordering, for any two values.
-    Consistency,
-    /// From some time on, the values at all locations satisfy the body.
-    Convergence,
-    /// A strict change when an event of another class lies in between.
-    Progress,
-    /// An input observed at one event is remembered at every later one.
-    Memory,
-}
-
-impl PropertyKind {
-    /// The keyword that declares such a property.
-    pub fn keyword(self) -> &'static str {
-        match self {
-            Self::Invariant | Self::PairInvariant | Self::MapInvariant => "invariant",
-            Self::Ordering => "ordering",
-            Self::Consistency => "consistency",
-            Self::Convergence | Self::MapConvergence => "convergence",
-            Self::Condition => "condition",
-            Self::Progress => "progress",
-            Self::Memory => "memory",
-        }
-    }
-
-    /// Whether it is a global invariant: one about the values of several nodes at one moment. A
-    /// condition is checked as the global invariant that no run reaches it.
-    pub fn is_global_invariant(self) -> bool {
-        matches!(self, Self::PairInvariant | Self::MapInvariant | Self::Condition)
-    }
-
-    /// Whether it says what holds from some time on.
-    pub fn is_convergence(self) -> bool {
-        matches!(self, Self::Convergence | Self::MapConvergence)
-    }
-
-    /// Whether its head begins with `on all`.
-    pub fn is_on_all(self) -> bool {
-        matches!(self, Self::MapInvariant | Self::MapConvergence | Self::Condition)
-    }
-
-    /// Whether it reads the current states of the nodes that run its classes.
-    pub fn is_global(self) -> bool {
-        self.is_on_all() || self == Self::PairInvariant
-    }
 }
 
 /// The class that a progress or memory property is about.

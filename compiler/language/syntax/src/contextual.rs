@@ -72,18 +72,15 @@ fn reserve_in_includes(tokens: &mut [Spanned<'_>]) {
     }
 }
 
-/// Marks each `condition` that begins a property, as in `condition small on`. The others continue a
-/// `progress`, so they must not end a declaration.
+/// Marks each `condition` that begins a property. One after `and` continues a `progress`, so it must
+/// not end a declaration.
 fn reserve_conditions(tokens: &mut [Spanned<'_>]) {
-    for at in 0..tokens.len() {
-        let is_condition = tokens.get(at).is_some_and(|(_, token, _)| *token == Token::Condition);
-        if is_condition
-            && following(tokens, at, 1).is_some_and(|name| is_name(&name))
-            && following(tokens, at, 2) == Some(Token::On)
-            && let Some((_, token, _)) = tokens.get_mut(at)
-        {
+    let mut previous = Token::Comment;
+    for (_, token, _) in tokens.iter_mut().filter(|(_, token, _)| *token != Token::Comment) {
+        if *token == Token::Condition && previous != Token::And {
             *token = Token::ConditionProperty;
         }
+        previous = *token;
     }
 }
 

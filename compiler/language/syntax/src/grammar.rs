@@ -15671,8 +15671,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // AtExp = "{", (<Element> ";")+, Value, ":=", Exp, (";" <FieldValue>)+, "}" =>
-        // ActionFn(820);
+        // AtExp = "{", (<Element> ";")+, Value, ":=", Exp, (";" <FieldValue>)+, "}" => ActionFn(820);
         assert!(__symbols.len() >= 7);
         let __sym6 = __pop_Variant1(__symbols);
         let __sym5 = __pop_Variant7(__symbols);
@@ -16630,8 +16629,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Chain<Connected<Open<"armless">>> = Complete, ">>", Pat, ">>",
-        // Chain<Connected<Open<"armless">>> => ActionFn(845);
+        // Chain<Connected<Open<"armless">>> = Complete, ">>", Pat, ">>", Chain<Connected<Open<"armless">>> => ActionFn(845);
         assert!(__symbols.len() >= 5);
         let __sym4 = __pop_Variant2(__symbols);
         let __sym3 = __pop_Variant1(__symbols);
@@ -16672,8 +16670,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Chain<Connected<Open<"full">>> = Complete, ">>", Pat, ">>",
-        // Chain<Connected<Open<"full">>> => ActionFn(846);
+        // Chain<Connected<Open<"full">>> = Complete, ">>", Pat, ">>", Chain<Connected<Open<"full">>> => ActionFn(846);
         assert!(__symbols.len() >= 5);
         let __sym4 = __pop_Variant2(__symbols);
         let __sym3 = __pop_Variant1(__symbols);
@@ -18105,8 +18102,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Dec = "abstype", Id, "=", Typ, "with", (<Bind<"full">> "and")+, Bind<"full"> =>
-        // ActionFn(587);
+        // Dec = "abstype", Id, "=", Typ, "with", (<Bind<"full">> "and")+, Bind<"full"> => ActionFn(587);
         assert!(__symbols.len() >= 7);
         let __sym6 = __pop_Variant20(__symbols);
         let __sym5 = __pop_Variant21(__symbols);
@@ -19718,8 +19714,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // If<Connected<Open<"armless">>> = "if", Exp, "then", Exp, "else",
-        // Connected<Open<"armless">> => ActionFn(880);
+        // If<Connected<Open<"armless">>> = "if", Exp, "then", Exp, "else", Connected<Open<"armless">> => ActionFn(880);
         assert!(__symbols.len() >= 6);
         let __sym5 = __pop_Variant2(__symbols);
         let __sym4 = __pop_Variant1(__symbols);
@@ -19743,8 +19738,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // If<Connected<Open<"full">>> = "if", Exp, "then", Exp, "else", Connected<Open<"full">> =>
-        // ActionFn(881);
+        // If<Connected<Open<"full">>> = "if", Exp, "then", Exp, "else", Connected<Open<"full">> => ActionFn(881);
         assert!(__symbols.len() >= 6);
         let __sym5 = __pop_Variant2(__symbols);
         let __sym4 = __pop_Variant1(__symbols);
@@ -20466,8 +20460,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Open<"armless"> = Quantifier, FirstBound, ("," <Bound>)+, ":", Exp0<"armless"> =>
-        // ActionFn(893);
+        // Open<"armless"> = Quantifier, FirstBound, ("," <Bound>)+, ":", Exp0<"armless"> => ActionFn(893);
         assert!(__symbols.len() >= 5);
         let __sym4 = __pop_Variant2(__symbols);
         let __sym3 = __pop_Variant1(__symbols);
@@ -20685,8 +20678,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Open<"full"> = Quantifier, FirstBound, ("," <Bound>)+, ":", Exp0<"full"> =>
-        // ActionFn(902);
+        // Open<"full"> = Quantifier, FirstBound, ("," <Bound>)+, ":", Exp0<"full"> => ActionFn(902);
         assert!(__symbols.len() >= 5);
         let __sym4 = __pop_Variant2(__symbols);
         let __sym3 = __pop_Variant1(__symbols);
@@ -21245,8 +21237,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "invariant", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Sep, Exp =>
-        // ActionFn(961);
+        // Property = "invariant", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Sep, Exp => ActionFn(961);
         assert!(__symbols.len() >= 11);
         let __sym10 = __pop_Variant2(__symbols);
         let __sym9 = __pop_Variant18(__symbols);
@@ -21275,8 +21266,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "invariant", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Further+, Sep,
-        // Exp => ActionFn(962);
+        // Property = "invariant", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Further+, Sep, Exp => ActionFn(962);
         assert!(__symbols.len() >= 12);
         let __sym11 = __pop_Variant2(__symbols);
         let __sym10 = __pop_Variant18(__symbols);
@@ -21333,8 +21323,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "invariant", Ident, "on", Pat, Observed, "@", Atom, Further+, Sep, Exp =>
-        // ActionFn(964);
+        // Property = "invariant", Ident, "on", Pat, Observed, "@", Atom, Further+, Sep, Exp => ActionFn(964);
         assert!(__symbols.len() >= 10);
         let __sym9 = __pop_Variant2(__symbols);
         let __sym8 = __pop_Variant18(__symbols);
@@ -21362,8 +21351,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "invariant", Ident, "on", Pat, "and", Pat, Observed, Sep, Exp =>
-        // ActionFn(965);
+        // Property = "invariant", Ident, "on", Pat, "and", Pat, Observed, Sep, Exp => ActionFn(965);
         assert!(__symbols.len() >= 9);
         let __sym8 = __pop_Variant2(__symbols);
         let __sym7 = __pop_Variant18(__symbols);
@@ -21390,8 +21378,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "invariant", Ident, "on", Pat, "and", Pat, Observed, Further+, Sep, Exp =>
-        // ActionFn(966);
+        // Property = "invariant", Ident, "on", Pat, "and", Pat, Observed, Further+, Sep, Exp => ActionFn(966);
         assert!(__symbols.len() >= 10);
         let __sym9 = __pop_Variant2(__symbols);
         let __sym8 = __pop_Variant18(__symbols);
@@ -21497,8 +21484,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "consistency", Ident, "on", Pat, "and", Pat, Observed, Sep, Exp =>
-        // ActionFn(94);
+        // Property = "consistency", Ident, "on", Pat, "and", Pat, Observed, Sep, Exp => ActionFn(94);
         assert!(__symbols.len() >= 9);
         let __sym8 = __pop_Variant2(__symbols);
         let __sym7 = __pop_Variant18(__symbols);
@@ -21525,8 +21511,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "convergence", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Sep, Exp =>
-        // ActionFn(969);
+        // Property = "convergence", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Sep, Exp => ActionFn(969);
         assert!(__symbols.len() >= 11);
         let __sym10 = __pop_Variant2(__symbols);
         let __sym9 = __pop_Variant18(__symbols);
@@ -21555,8 +21540,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "convergence", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Further+,
-        // Sep, Exp => ActionFn(970);
+        // Property = "convergence", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Further+, Sep, Exp => ActionFn(970);
         assert!(__symbols.len() >= 12);
         let __sym11 = __pop_Variant2(__symbols);
         let __sym10 = __pop_Variant18(__symbols);
@@ -21586,8 +21570,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "convergence", Ident, "on", Pat, Observed, "@", Atom, Sep, Exp =>
-        // ActionFn(971);
+        // Property = "convergence", Ident, "on", Pat, Observed, "@", Atom, Sep, Exp => ActionFn(971);
         assert!(__symbols.len() >= 9);
         let __sym8 = __pop_Variant2(__symbols);
         let __sym7 = __pop_Variant18(__symbols);
@@ -21614,8 +21597,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "convergence", Ident, "on", Pat, Observed, "@", Atom, Further+, Sep, Exp =>
-        // ActionFn(972);
+        // Property = "convergence", Ident, "on", Pat, Observed, "@", Atom, Further+, Sep, Exp => ActionFn(972);
         assert!(__symbols.len() >= 10);
         let __sym9 = __pop_Variant2(__symbols);
         let __sym8 = __pop_Variant18(__symbols);
@@ -21643,8 +21625,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "convergence", Ident, "on", Pat, "and", Pat, Observed, Sep, Exp =>
-        // ActionFn(973);
+        // Property = "convergence", Ident, "on", Pat, "and", Pat, Observed, Sep, Exp => ActionFn(973);
         assert!(__symbols.len() >= 9);
         let __sym8 = __pop_Variant2(__symbols);
         let __sym7 = __pop_Variant18(__symbols);
@@ -21671,8 +21652,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "convergence", Ident, "on", Pat, "and", Pat, Observed, Further+, Sep, Exp =>
-        // ActionFn(974);
+        // Property = "convergence", Ident, "on", Pat, "and", Pat, Observed, Further+, Sep, Exp => ActionFn(974);
         assert!(__symbols.len() >= 10);
         let __sym9 = __pop_Variant2(__symbols);
         let __sym8 = __pop_Variant18(__symbols);
@@ -21725,8 +21705,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "convergence", Ident, "on", Pat, Observed, Further+, Sep, Exp =>
-        // ActionFn(976);
+        // Property = "convergence", Ident, "on", Pat, Observed, Further+, Sep, Exp => ActionFn(976);
         assert!(__symbols.len() >= 8);
         let __sym7 = __pop_Variant2(__symbols);
         let __sym6 = __pop_Variant18(__symbols);
@@ -21752,8 +21731,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "CONDITION", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Sep, Exp =>
-        // ActionFn(977);
+        // Property = "CONDITION", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Sep, Exp => ActionFn(977);
         assert!(__symbols.len() >= 11);
         let __sym10 = __pop_Variant2(__symbols);
         let __sym9 = __pop_Variant18(__symbols);
@@ -21782,8 +21760,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "CONDITION", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Further+, Sep,
-        // Exp => ActionFn(978);
+        // Property = "CONDITION", Ident, "on", Pat, "and", Pat, Observed, "@", Atom, Further+, Sep, Exp => ActionFn(978);
         assert!(__symbols.len() >= 12);
         let __sym11 = __pop_Variant2(__symbols);
         let __sym10 = __pop_Variant18(__symbols);
@@ -21840,8 +21817,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "CONDITION", Ident, "on", Pat, Observed, "@", Atom, Further+, Sep, Exp =>
-        // ActionFn(980);
+        // Property = "CONDITION", Ident, "on", Pat, Observed, "@", Atom, Further+, Sep, Exp => ActionFn(980);
         assert!(__symbols.len() >= 10);
         let __sym9 = __pop_Variant2(__symbols);
         let __sym8 = __pop_Variant18(__symbols);
@@ -21869,8 +21845,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "CONDITION", Ident, "on", Pat, "and", Pat, Observed, Sep, Exp =>
-        // ActionFn(981);
+        // Property = "CONDITION", Ident, "on", Pat, "and", Pat, Observed, Sep, Exp => ActionFn(981);
         assert!(__symbols.len() >= 9);
         let __sym8 = __pop_Variant2(__symbols);
         let __sym7 = __pop_Variant18(__symbols);
@@ -21897,8 +21872,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "CONDITION", Ident, "on", Pat, "and", Pat, Observed, Further+, Sep, Exp =>
-        // ActionFn(982);
+        // Property = "CONDITION", Ident, "on", Pat, "and", Pat, Observed, Further+, Sep, Exp => ActionFn(982);
         assert!(__symbols.len() >= 10);
         let __sym9 = __pop_Variant2(__symbols);
         let __sym8 = __pop_Variant18(__symbols);
@@ -21977,8 +21951,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "progress", Ident, "on", Pat, "then", Pat, Observed, "with", Ident, Sep, Exp
-        // => ActionFn(97);
+        // Property = "progress", Ident, "on", Pat, "then", Pat, Observed, "with", Ident, Sep, Exp => ActionFn(97);
         assert!(__symbols.len() >= 11);
         let __sym10 = __pop_Variant2(__symbols);
         let __sym9 = __pop_Variant18(__symbols);
@@ -22007,8 +21980,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "progress", Ident, "on", Pat, "then", Pat, Observed, "with", Pat, "in", Ident,
-        // "and", "condition", StatePat, Dot, Exp, "==", Exp => ActionFn(98);
+        // Property = "progress", Ident, "on", Pat, "then", Pat, Observed, "with", Pat, "in", Ident, "and", "condition", StatePat, Dot, Exp, "==", Exp => ActionFn(98);
         assert!(__symbols.len() >= 18);
         let __sym17 = __pop_Variant2(__symbols);
         let __sym16 = __pop_Variant1(__symbols);
@@ -22044,8 +22016,7 @@ mod __parse__Start {
         _: core::marker::PhantomData<(&'s (), &'c ())>,
     ) -> (usize, usize)
     {
-        // Property = "memory", Ident, "on", Pat, "then", Pat, Observed, "with", Pat, "in", Ident,
-        // Sep, Exp => ActionFn(99);
+        // Property = "memory", Ident, "on", Pat, "then", Pat, Observed, "with", Pat, "in", Ident, Sep, Exp => ActionFn(99);
         assert!(__symbols.len() >= 13);
         let __sym12 = __pop_Variant2(__symbols);
         let __sym11 = __pop_Variant18(__symbols);

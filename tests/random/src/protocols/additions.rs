@@ -97,9 +97,9 @@ pub fn add_restarts(protocol: &mut Protocol, rng: &mut Rng) {
     options.extend(["--crashes", crashes, "--recovery", recovery].map(str::to_owned));
 }
 
-/// Adds an invariant, a convergence and the condition `seen`, whose heads bind states and undelivered
-/// messages. For `KIND` = `invariant` and `convergence`, it also adds `KIND_on_two` with an older
-/// head, and `KIND_on_all`, which says the same with `forall`.
+/// Adds an invariant, a convergence and the condition `seen`, whose heads bind states and
+/// undelivered messages. For `KIND` = `invariant` and `convergence`, it also adds `KIND_on_two`
+/// with an older head, and `KIND_on_all`, which says the same with `forall`.
 ///
 /// The condition `inside` holds in most first states, so it can be a bound. The invariant
 /// `stays_inside` has the same text. The condition `anywhere` reads as much, but is always true.

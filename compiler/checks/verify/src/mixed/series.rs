@@ -50,6 +50,9 @@ const GENERATION_MIN: u64 = 2 * LARGEST_BLOCK;
 /// Why a liveness property is not evaluated.
 const INCOMPLETE_RUNS: &str = "no mixed run went on without failures";
 
+/// The same with a bound on states.
+const CUT_RUNS: &str = "no mixed run went on without failures and stayed inside the bound";
+
 /// Why a claim is not evaluated if a limit comes early.
 const NO_RUN: &str = "no mixed run was made";
 
@@ -331,6 +334,7 @@ pub(crate) fn without_search(
             Some(Judged::Never(why) | Judged::Failed(why)) => Status::NotEvaluated(why.clone()),
             None if series.sum.counts.runs == 0 => Status::NotEvaluated(NO_RUN.into()),
             None if series.has_found() => Status::Unasked,
+            None if task.bound.is_some() => Status::NotEvaluated(CUT_RUNS.into()),
             None => Status::NotEvaluated(INCOMPLETE_RUNS.into()),
         };
     }

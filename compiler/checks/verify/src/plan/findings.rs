@@ -61,7 +61,7 @@ pub enum Status {
     /// No run has an event of the kind that the claim is about. The samples say for which types
     /// only some values were tried, and how many.
     Vacuous(Samples),
-    /// It is vacuous because an assumption is violated or all runs are cut, according to this reason.
+    /// It is vacuous because an assumption is violated or all runs are cut, as this reason says.
     Unsupposed(String),
     /// No run violates it. The samples say for which types only some values were tried, and how
     /// many.

@@ -53,7 +53,7 @@ impl Task<'_> {
         Ok(traffic)
     }
 
-    /// Lets the states of a system know the undelivered messages that the bound or some claims read.
+    /// Adds the undelivered messages that the bound or some claims read to the states of a system.
     pub(crate) fn track_undelivered(
         &self,
         observable: &mut Observable,

@@ -39,7 +39,7 @@ fn the_crate_of_the_log_has_the_rust_of_this_text() {
 #[test]
 #[ignore = "slow"]
 fn the_claims_hold_in_two_terms() {
-    holds("elections", 8, &expect!["raft: 4492 states"]);
+    holds("elections", 8, &expect!["raft: 3000 states"]);
 }
 
 #[test]
@@ -51,14 +51,14 @@ fn the_claims_hold_with_pre_votes() {
 #[test]
 #[ignore = "slow"]
 fn the_claims_hold_with_snapshots() {
-    holds("snapshots", 9, &expect!["raft: 19393 states"]);
+    holds("snapshots", 9, &expect!["raft: 21595 states"]);
     assert_eq!(verify(SPEC, &config("snapshots"), &["--reach", "fetch"]).status, Some(0));
 }
 
 #[test]
 #[ignore = "slow"]
 fn the_claims_hold_while_the_members_change() {
-    holds("members", 9, &expect!["raft: 18909 states"]);
+    holds("members", 9, &expect!["raft: 13303 states"]);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use evc_base::Span;
 use evc_syntax::ast;
 
 use super::Infer;
-use crate::hir::{Binder, BinderText, Component, Direction, Expr, MessageId, Pat};
+use crate::hir::{Binder, BinderText, Component, Direction, Expr, MessageId, Pat, Referent};
 use crate::names::Entry;
 use crate::problems;
 use crate::ty::{Con, TyId};
@@ -74,6 +74,8 @@ impl Infer {
         nodes: Option<&ast::Expr>,
     ) -> Option<(MessageId, Expr)> {
         let message = self.message_of_undelivered(name.span, &name.text)?;
+        let place = self.unit.place(message).unwrap_or(self.hir[message].span);
+        self.note(name.span, Referent::Message(message, None), Some(place), None);
         let declared = &self.hir[message];
         if declared.direction != Direction::Internal {
             let found = problems::undelivered_is_not_internal(name.span, declared);

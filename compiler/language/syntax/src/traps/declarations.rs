@@ -141,10 +141,12 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
                  `in Held`",
             )
         }
-        (Token::Condition, Some(Token::Condition)) if scene.before.is_empty() => Trap::new(
-            "a condition has a name, and is about the states of all nodes",
-            "write `condition name on all m in X'state == … ;;`",
-        ),
+        (Token::ConditionProperty, Some(Token::DoubleEqual)) if scene.before.len() <= 2 => {
+            Trap::new(
+                "a condition has a name, and is about the states of all nodes",
+                "write `condition name on all m in X'state == … ;;`",
+            )
+        }
         (Token::Main, Some(Token::Equal)) if scene.before.len() == 1 => {
             Trap::new("`main` is written without `=`", "remove `=`")
         }

@@ -52,13 +52,13 @@ pub fn add(mut instance: Instance, rng: &mut Rng) -> Instance {
 
 /// Gives both verifications the same bound on states, if their texts have the condition for it.
 fn bounded(Instance { first, second, relation }: &mut Instance) {
-    let has_condition =
-        |input: &Input| input.protocol.specification.contains("\ncondition inside on ");
     // A condition reads no liar, so a liar would change the bound.
     let changes_bound = matches!(relation, Relation::Liar(_));
+    let has_condition = |input: &Input| input.text().contains("\ncondition inside on ");
     if has_condition(first) && has_condition(second) && !changes_bound {
-        *first = first.bounded_by("inside");
-        *second = second.bounded_by("inside");
+        for input in [first, second] {
+            *input = input.bounded_by(if input.part.is_some() { "one_inside" } else { "inside" });
+        }
     }
 }
 

@@ -80,8 +80,8 @@ fn compare_with_older_heads(case: &Case) -> Compared<Vec<String>> {
 }
 
 /// Checks that the undelivered messages are those in the queue of the simulator, after each step of
-/// runs without failures. A convergence reads the bag at the end of a run, so each queue that occurs
-/// becomes a convergence, and each prefix counts as a run that has ended.
+/// runs without failures. A convergence reads the bag at the end of a run, so each queue that
+/// occurs becomes a convergence, and each prefix counts as a run that has ended.
 fn compare_with_queues(case: &Case) -> Compared<Vec<String>> {
     let mut protocol = case.input.protocol.clone();
     protocol.options.clear();

@@ -49,8 +49,8 @@ const FEATURES: [Feature; 27] = [
     Feature { name: "a limit of time", is_in: |it| it.relation == Relation::Interrupted },
 ];
 
-/// The pairs that `evc verify` refuses. A condition of an included text cannot be a bound.
-const REFUSED: [Pair; 2] = [["liars", "upgrades"], ["includes", "a bound"]];
+/// The pairs that `evc verify` refuses.
+const REFUSED: [Pair; 1] = [["liars", "upgrades"]];
 
 /// The names of two features, in the order of their list.
 type Pair = [&'static str; 2];
