@@ -165,7 +165,7 @@ impl LateReductions {
         self.rules = LateRules::default();
     }
 
-    /// Lets later searches take single steps, because transactions cost too much.
+    /// Lets later searches take single steps.
     pub(crate) fn give_up_transactions(&mut self) {
         self.rules.transactions = false;
     }

@@ -199,6 +199,12 @@ impl Orbits {
         self.marks = all;
     }
 
+    /// Whether the image of a step is [visible](Monitor::make_visible) exactly if the step is.
+    pub(crate) fn keep_visibility(&self, rules: &Monitor) -> bool {
+        let mut pairs = self.automorphisms.iter().flat_map(Automorphism::label_images);
+        pairs.all(|(labels, image)| rules.is_visible(labels) == rules.is_visible(image))
+    }
+
     /// Appends the marks of a state's image, given the marks of the state.
     pub(crate) fn mark(&self, automorphism: usize, marks: &[u64], images: &mut Vec<u64>) {
         let start = images.len();
