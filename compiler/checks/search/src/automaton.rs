@@ -26,6 +26,11 @@ impl Automaton {
         self.steps[start..].sort_unstable();
     }
 
+    /// Returns the number of its states.
+    pub fn state_count(&self) -> usize {
+        self.starts.len()
+    }
+
     /// The state after an action, if it is possible.
     pub(crate) fn after(&self, state: u32, action: u32) -> Option<u32> {
         let steps = self.steps(state);

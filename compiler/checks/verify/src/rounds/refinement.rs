@@ -50,6 +50,8 @@ pub(crate) struct Refinement {
     observable: Observable,
     steps: Steps,
     reductions: Reductions,
+    /// The number of states that the search of the refined specification has visited before.
+    refined_states: u64,
 }
 
 /// A local analysis. It takes steps that no run has, so it has an observer of its own.
@@ -135,7 +137,7 @@ impl Refinement {
                 Err(reason) => return Ok(Searched::refused(&[claim], &reason).into()),
             },
         };
-        let Self { observable, steps, reductions } = search;
+        let Self { observable, steps, reductions, refined_states } = search;
         let analyse = |it: &mut Exploration<'_>| Analysis::new(task, claim, observable, it);
         let searching = reductions.search(task, round, observable, steps, meter, analyse)?;
         observable.check()?;
@@ -193,10 +195,10 @@ impl Refinement {
             }
         };
         let has_all = is_complete && matches!(evidence, Evidence::Unviolated { .. });
-        searched.role = Role::Refinement {
-            is_free_of_faults: has_all && coverage.faults == 0,
-            reduced: reductions.report(task, observable, coverage.states, &|_| Some(claim)),
-        };
+        let mut reduced = reductions.report(task, observable, coverage.states, &|_| Some(claim));
+        reduced.states_needed = reduced.states_needed.max(*refined_states);
+        searched.role =
+            Role::Refinement { is_free_of_faults: has_all && coverage.faults == 0, reduced };
         searched.claims = vec![(claim, evidence)];
         Ok(searched.into())
     }
@@ -217,6 +219,7 @@ impl Refinement {
         };
         let mut steps = Steps::new(task, claim, observable.observations.clone());
         steps.rules = Monitor::lazy();
+        let mut refined_states = 0;
         let specification = match claim {
             Claim::Refinement(at) => {
                 let refinement = &task.deployment.analysis.hir.refinements[at as usize];
@@ -225,6 +228,11 @@ impl Refinement {
                         .map(|spec| Specification::Distributed(at as usize, spec.into()))
                 } else {
                     explore(task, at as usize, meter)?.map(|(automaton, actions)| {
+                        refined_states = automaton.state_count() as u64;
+                        // Without merging, each state of a system that forgets something would be
+                        // paired with many equivalent states of the refined specification.
+                        let merges = task.bounds.reductions.contains(&ReductionKind::Alike);
+                        let automaton = if merges { automaton.merged() } else { automaton };
                         steps.rules = Monitor::refining(automaton);
                         steps.rules.await_step(true);
                         Specification::Single(at as usize, actions)
@@ -245,7 +253,7 @@ impl Refinement {
         let analyse = |it: &mut Exploration<'_>| Analysis::new(task, claim, &observable, it);
         let analysis =
             is_wanted.then(|| reductions.analyse(&task.bounds, round, &observable, meter, analyse));
-        let mut search = Self { observable, steps, reductions };
+        let mut search = Self { observable, steps, reductions, refined_states };
         search.reduce(task, claim, analysis.flatten(), meter);
         Ok(Ok(search))
     }
@@ -415,13 +423,8 @@ fn explore(
         Options { states_max, depth_max: None, faults: Faults::Allowed, ..task.bounds.options() };
     let mut progress = |progress: &Progress| meter.watch(progress);
     let explored = evc_search::explore_process(loc, process, &options, &mut progress);
-    // Without merging, each state of a system that forgets something would be paired with many
-    // equivalent states of the refined specification.
-    let merges = task.bounds.reductions.contains(&ReductionKind::Alike);
     Ok(match explored {
-        Ok((automaton, actions)) => {
-            Ok((if merges { automaton.merged() } else { automaton }, actions))
-        }
+        Ok(automaton) => Ok(automaton),
         Err(NoAutomaton::Fault(fault)) => Err(Refused::new(fault)),
         Err(NoAutomaton::Limit(_, states)) => {
             Err(Refused::new(format!("a limit ended the search of `{loc}` after {states} states")))
