@@ -236,7 +236,9 @@ fn verdicts_and_steps_are_those_of_a_search_without_them() {
                 held += u64::from(late.has_saturated());
                 assert_eq!(plain.steps, reduced.steps, "system {seed}");
                 assert_eq!(all.coverage.faults > 0, some.coverage.faults > 0, "system {seed}");
-                assert!(some.coverage.states <= all.coverage.states, "system {seed}");
+                // If delivered messages stay in flight, then dropping one leads to a further state.
+                let may_grow = wanted.idle_messages && system.network.duplicate == Network::ANY;
+                assert!(may_grow || some.coverage.states <= all.coverage.states, "system {seed}");
             }
             (Verdict::Violated(least), Verdict::Violated(run)) if run.is_shortest => {
                 violated += u64::from(late.has_saturated());
