@@ -68,6 +68,9 @@ fn included(Instance { first, second, relation }: &mut Instance, rng: &mut Rng) 
     if *relation == Relation::Goal || first.part.is_some() || second.part.is_some() {
         return;
     }
+    if first.has_internal_message() || second.has_internal_message() {
+        return;
+    }
     // Only the second text may have actions, and then it allows no second copy.
     let whole = variants::including(&second.protocol.specification, rng);
     for input in [first, second] {

@@ -9,7 +9,7 @@ use evc_claims::{Automaton, Reading};
 use evc_options::verify::Arguments;
 use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::rng::Rng;
-use evc_verify::{Conclusion, End};
+use evc_verify::{Bounds, Conclusion, End};
 
 use super::case::{Case, Compared};
 use super::laws::pick;
@@ -60,6 +60,9 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
         if is_assumed(case) || needs_other_order(&verification.reference, *claim) {
             continue;
         }
+        if needs_replaying_liar(&verification, &found.trace) {
+            continue;
+        }
         let name = verification.reference.name(*claim);
         let path = case.path("trace.jsonl");
         let options = [&["--only", &name], &options(&path)[..]].concat();
@@ -77,6 +80,22 @@ pub fn check(case: &Case) -> Compared<Vec<String>> {
         words.push(if has_lie { FOUND_AGAIN_WITH_LIE } else { FOUND_AGAIN }.to_owned());
     }
     Ok(words)
+}
+
+/// Whether a trace may need liars that replay the messages of others. Searches have such liars, but
+/// mixed runs keep to the duplicates and the order that the options allow.
+fn needs_replaying_liar(verification: &Verification, trace: &Trace) -> bool {
+    let Bounds { network, given, .. } = verification.scope.bounds;
+    let has_duplicate = kinds_of_steps(&trace.to_json_lines()).any(|kind| kind == "duplicated");
+    network.links != given.links || network.duplicate != given.duplicate && has_duplicate
+}
+
+/// Returns the kinds of steps that the text of a trace has.
+fn kinds_of_steps(text: &str) -> impl Iterator<Item = &'static str> {
+    KINDS.into_iter().filter(|kind| {
+        let mut steps = text.lines().filter(|line| line.starts_with("{\"step\":"));
+        steps.any(|line| line.contains(&format!("\"{kind}\":")))
+    })
 }
 
 /// Whether a monitor may miss a violation of a claim, because an event is earlier but no cause.
@@ -131,11 +150,7 @@ fn compare_with_replay(
         let made = report.trace().to_json_lines();
         return Err(format!("the run differs from its replay: {followed:?}\n{text}\n{made}"));
     }
-    let kinds = KINDS.into_iter().filter(|kind| {
-        let mut steps = text.lines().filter(|line| line.starts_with("{\"step\":"));
-        steps.any(|line| line.contains(&format!("\"{kind}\":")))
-    });
-    Ok(kinds.chain(["trace"]).map(str::to_owned).collect())
+    Ok(kinds_of_steps(&text).chain(["trace"]).map(str::to_owned).collect())
 }
 
 /// The report of the command of a case with further options, which name a trace.

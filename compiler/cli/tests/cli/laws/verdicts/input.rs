@@ -81,4 +81,9 @@ impl Input {
     pub fn is_timed(&self) -> bool {
         self.option("--delays").is_some()
     }
+
+    /// Whether an initial message is no input, so that an include would change its header.
+    pub fn has_internal_message(&self) -> bool {
+        self.protocol.configuration.contains("header = \"f ")
+    }
 }

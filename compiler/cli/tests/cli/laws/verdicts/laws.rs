@@ -169,6 +169,9 @@ fn aliases(input: &Input, rng: &mut Rng) -> Option<Instance> {
 }
 
 fn include(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    if input.has_internal_message() {
+        return None;
+    }
     // Liars would also send the messages of a second copy.
     let first = input.honest();
     let part = &input.protocol.specification;
@@ -278,6 +281,9 @@ fn upgrade_that_waits(input: &Input, rng: &mut Rng) -> Option<Instance> {
 
 /// A file is included twice, and only the copy that does not run changes.
 fn upgrade_of_another_copy(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    if input.has_internal_message() {
+        return None;
+    }
     let part = &input.protocol.specification;
     let [old, new] = variants::including_twice(part)?;
     let first = input.plain().with("--runs", "20").with_text(new);

@@ -93,7 +93,9 @@ impl<'a> Runs<'a> {
     /// The trace of each run without failures and faults, with the messages in flight at its end.
     pub fn queues(&self) -> impl Iterator<Item = (Trace, Vec<Pending>)> {
         let calm = self.all.iter().filter(|player| player.incidents.is_empty());
-        calm.map(|player| (player.trace(), player.world.pending()))
+        let ends = calm.map(|player| (player.trace(), player.world.pending()));
+        // A step that faults is no event, so its message has left the queue but stays undelivered.
+        ends.filter(|(trace, _)| trace.records().iter().all(|record| record.fault.is_none()))
     }
 
     /// The verdicts of the runs on each claim.

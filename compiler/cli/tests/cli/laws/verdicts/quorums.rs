@@ -237,10 +237,10 @@ impl Searches<'_> {
         {
             return Err(format!("`{}` never happens, but a run has it", header(message)));
         }
-        // The findings on a refinement do not say whether its local analysis has succeeded.
-        let refines = findings.claims.iter().any(|it| matches!(it.claim, Claim::Refinement(_)));
-        let may_be_analysed = refines && self.verification.scope.bounds.local_max != Some(0);
-        if !unreached.is_certain || findings.remarks.alone.is_some() || may_be_analysed {
+        // The findings do not name a local analysis that has led to no reduction, or that was made
+        // for a refinement.
+        let may_be_analysed = self.verification.scope.bounds.local_max != Some(0);
+        if !unreached.is_certain || may_be_analysed {
             return Ok(false);
         }
         let mut declared = (0..headers.len() as u32).map(MessageId);
