@@ -1,21 +1,73 @@
 //! The claims that a proof file leaves to searches, with the word `only-searched`.
 
-use evc_base::{Diagnostic, codes};
+use evc_base::{Diagnostic, FileId, SourceMap, codes};
 use evc_driver::Analysis;
-use evc_hir::{DefId, Expr, ExprKind};
+use evc_hir::{ConstantId, DefId, Expr, ExprKind, Hir, IncludeId, ParamId};
 
 use crate::error::{Diagnostics, Result};
 
-/// Removes these claims from a specification with its proof, and returns their names.
+/// The declaration to which the name of a claim refers.
+#[derive(PartialEq, Eq)]
+enum Declaration {
+    Definition(DefId),
+    Parameter(ParamId),
+    Constant(ConstantId),
+    /// The property or the refinement with this full name.
+    Named(String),
+}
+
+impl Declaration {
+    /// The declaration that an expression names, after `guarantee` or `only-searched`.
+    fn of(proposition: &Expr) -> Option<Self> {
+        match &proposition.kind {
+            ExprKind::Holds(inner) => Self::of(inner),
+            ExprKind::Global(id, _) => Some(Self::Definition(*id)),
+            ExprKind::Param(id) => Some(Self::Parameter(*id)),
+            ExprKind::Constant(id, _) => Some(Self::Constant(*id)),
+            ExprKind::Any(inner) if let ExprKind::Tok(name) = &inner.kind => {
+                Some(Self::Named(name.to_string()))
+            }
+            _ => None,
+        }
+    }
+
+    fn name(&self, hir: &Hir) -> String {
+        match self {
+            Self::Definition(id) => qualified(hir, hir[*id].include, &hir[*id].name),
+            Self::Parameter(id) => hir[*id].name.to_string(),
+            Self::Constant(id) => hir[*id].name.to_string(),
+            Self::Named(name) => name.clone(),
+        }
+    }
+}
+
+/// Removes these claims from a specification with its proof, and returns their names. A claim with
+/// a ranking stays: the proof is about it, and its `guarantee` decides which assumptions it has.
 pub fn leave_out(Analysis { hir, sources, included, .. }: &mut Analysis) -> Result<Vec<String>> {
     let proof = *included.last().expect("the proof is the last text");
+    let mut searched = listed_claims(hir, sources, proof)?;
+    let ranked = ranked_claims(hir, sources, proof);
+    searched.retain(|claim| !ranked.contains(claim));
+
+    let is_named = |name: String| searched.contains(&Declaration::Named(name));
+    let mut properties = std::mem::take(&mut hir.properties);
+    properties
+        .retain(|it| it.span.file == proof || !is_named(qualified(hir, it.include, &it.name)));
+    hir.properties = properties;
+    hir.refinements.retain(|it| !is_named(it.name.to_string()));
+    hir.guarantees
+        .retain(|it| Declaration::of(&it.proposition).is_none_or(|it| !searched.contains(&it)));
+    Ok(searched.iter().map(|claim| claim.name(hir)).collect())
+}
+
+/// The claims in all lists after `only-searched`, each once.
+fn listed_claims(hir: &Hir, sources: &SourceMap, proof: FileId) -> Result<Vec<Declaration>> {
     let is_word = |function: &Expr| {
         matches!(function.kind, ExprKind::Constant(id, _)
             if hir[id].name == "only-searched" && sources.is_library(hir[id].span))
     };
-    let claims = hir.guarantees.iter().map(|it| &it.proposition).filter(|it| it.span.file != proof);
-    let claims: Vec<DefId> = claims.filter_map(definition).collect();
-    let mut searched = Vec::new();
+    let claims = claims_of_specification(hir, proof);
+    let mut listed = Vec::new();
     let mut errors = Vec::new();
     for def in &hir.defs {
         let ExprKind::Apply(function, list) = &def.body.kind else { continue };
@@ -27,34 +79,50 @@ pub fn leave_out(Analysis { hir, sources, included, .. }: &mut Analysis) -> Resu
             _ => std::slice::from_ref(&**list),
         };
         for element in elements {
-            match definition(element).filter(|id| claims.contains(id)) {
-                Some(id) if searched.contains(&id) => {}
-                Some(id) => searched.push(id),
+            match Declaration::of(element).filter(|claim| claims.contains(claim)) {
+                Some(claim) if listed.contains(&claim) => {}
+                Some(claim) => listed.push(claim),
                 None => {
                     let found = sources.quote(element.span);
-                    let message =
-                        format!("expected a guarantee of the specification, found `{found}`");
+                    let message = format!("expected a claim of the specification, found `{found}`");
                     let error = Diagnostic::error(codes::NOT_YET, element.span, message);
-                    errors.push(error.help("list names that follow its `guarantee`"));
+                    errors
+                        .push(error.help("list names of its guarantees, properties or `refines`"));
                 }
             }
         }
     }
     Diagnostics::new(sources, errors).into_warnings()?;
-    hir.guarantees
-        .retain(|it| definition(&it.proposition).is_none_or(|id| !searched.contains(&id)));
-    let name = |id: DefId| match hir[id].include {
-        Some(include) => format!("{}_{}", hir[include].name, hir[id].name),
-        None => hir[id].name.to_string(),
-    };
-    Ok(searched.into_iter().map(name).collect())
+    Ok(listed)
 }
 
-/// The definition that a proposition names.
-fn definition(proposition: &Expr) -> Option<DefId> {
-    match &proposition.kind {
-        ExprKind::Holds(inner) => definition(inner),
-        ExprKind::Global(id, _) => Some(*id),
-        _ => None,
+/// All claims that are not in the file `proof`.
+fn claims_of_specification(hir: &Hir, proof: FileId) -> Vec<Declaration> {
+    let guarantees = hir.guarantees.iter().map(|it| &it.proposition);
+    let guarantees = guarantees.filter(|it| it.span.file != proof).filter_map(Declaration::of);
+    let properties = hir.properties.iter().filter(|it| it.is_claim() && it.span.file != proof);
+    let properties = properties.map(|it| qualified(hir, it.include, &it.name));
+    let refinements = hir.refinements.iter().map(|it| it.name.to_string());
+    guarantees.chain(properties.chain(refinements).map(Declaration::Named)).collect()
+}
+
+/// The claims that follow the word `ranking` in the file `proof`.
+fn ranked_claims(hir: &Hir, sources: &SourceMap, proof: FileId) -> Vec<Declaration> {
+    let mut ranked = Vec::new();
+    for def in hir.defs.iter().filter(|def| def.span.file == proof) {
+        def.body.each(&mut |part| {
+            if let ExprKind::Apply(function, claim) = &part.kind
+                && let ExprKind::Global(id, _) = function.kind
+                && hir[id].name == "ranking"
+                && sources.is_library(hir[id].span)
+            {
+                ranked.extend(Declaration::of(claim));
+            }
+        });
     }
+    ranked
+}
+
+fn qualified(hir: &Hir, include: Option<IncludeId>, name: &str) -> String {
+    include.map_or_else(|| name.to_owned(), |id| format!("{}_{name}", hir[id].name))
 }

@@ -171,7 +171,7 @@ impl Prover<'_> {
             let warnings = diagnostics.iter().filter(|found| is_proof_warning(sources, found));
             self.host.warn(&Diagnostics::new(sources, warnings.cloned().collect()));
         }
-        let mut searched = match &mut proof {
+        let searched = match &mut proof {
             Some(proof) if settings.check.is_empty() => leave_out(proof)?,
             _ => Vec::new(),
         };
@@ -230,9 +230,6 @@ impl Prover<'_> {
             findings.assumed.push(Assumption::CompiledAsDefined);
         }
 
-        // A ranking claims its proposition again.
-        searched
-            .retain(|name| findings.judgements.iter().all(|it| it.is_lemma || it.name != *name));
         false_lemma.iter().for_each(|lemma| withdraw(&mut findings, lemma));
 
         let files = &*specification.files;

@@ -15,6 +15,7 @@ mod drafts;
 mod includes;
 mod mistakes;
 mod rankings;
+mod searched;
 #[cfg(unix)]
 mod solvers;
 mod trials;

@@ -44,6 +44,7 @@ mod record;
 mod recursion;
 mod refinement;
 mod row;
+mod searched;
 mod sending;
 mod special;
 mod types;

@@ -143,6 +143,9 @@ impl Infer {
             return self.infer(function);
         }
         let function = self.infer(function);
+        if let Some(listed) = self.searched_claims(span, &function, argument) {
+            return listed;
+        }
         if let ast::ExprKind::Name(name) = &argument.kind
             && self.is_unknown_operator(&name.text)
         {
