@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use evc_deployment::Deployment;
 use evc_driver::{Analysis, Files};
-use evc_prove::{Assumption, FAIR_DELIVERY};
+use evc_prove::{Assumption, FAIR_DELIVERY, NO_FAULTS};
 use evc_reference::Run;
 use evc_runtime::Value;
 use evc_runtime::trace::{Summary, Trace};
@@ -33,11 +33,15 @@ pub fn breach(
     let run = trace.map_or_else(Run::default, |it| Run::of(it).expect("evc has made the trace"));
     let mut broken = Vec::new();
     let mut unknown = Vec::new();
+    let has_fault = trace.is_some_and(|trace| trace.summary().faults > 0);
     for assumption in assumed {
         let is_met = match assumption {
             Assumption::Declared { name, .. } if name == FAIR_DELIVERY => {
-                Some(trace.is_none_or(delivers_fairly))
+                // If the text itself cannot fault, then a function of the configuration has.
+                let has_own_fault = has_fault && !assumes_no_faults(assumed);
+                Some(trace.is_none_or(delivers_fairly) && !has_own_fault)
             }
+            Assumption::Declared { name, .. } if name == NO_FAULTS => Some(!has_fault),
             Assumption::Constraint { proposition, .. }
             | Assumption::Declared { proposition, .. } => {
                 truth(proposition, with_proof, files, deployment, &run)
@@ -66,10 +70,15 @@ pub fn breach(
     }
 }
 
-/// Whether a complete run has no loss, no crash and no fault.
+/// Whether one of some assumptions is that no step faults.
+pub fn assumes_no_faults(assumed: &[Assumption]) -> bool {
+    assumed.iter().any(|it| matches!(it, Assumption::Declared { name, .. } if name == NO_FAULTS))
+}
+
+/// Whether a complete run has no loss and no crash.
 fn delivers_fairly(trace: &Trace) -> bool {
-    let Summary { lost, crashed, faults, .. } = trace.summary();
-    lost == 0 && crashed == 0 && faults == 0
+    let Summary { lost, crashed, .. } = trace.summary();
+    lost == 0 && crashed == 0
 }
 
 fn repeats_location(value: &Value) -> bool {

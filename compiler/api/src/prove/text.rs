@@ -5,7 +5,8 @@ use evc_chart::Palette;
 use evc_deduce::Failure;
 use evc_driver::config::Override;
 use evc_prove::{
-    Assumption, Counterexample, Findings, Judgement, OTHER_LEMMAS, Refusal, Sameness, Verdict,
+    Assumption, Counterexample, FAIR_DELIVERY, Findings, Judgement, NO_FAULTS, OTHER_LEMMAS,
+    Refusal, Sameness, Verdict,
 };
 use evc_verify::Status;
 
@@ -37,6 +38,11 @@ const LYING: &str = "\
     links: all may delay, reorder, lose and duplicate messages\n\
     nodes: each may stop; those for which `lies` holds may send anything, but forge no signature; \
     no other restarts without its state\n";
+
+/// The links and the nodes of a proof with a ranking, which excludes losses and stops.
+const FAIR: &str = "\
+    links: all may delay, reorder and duplicate messages; only inputs come from outside\n\
+    nodes: none lies, or restarts without its state\n";
 
 const FAULTS: &str = "faults: not excluded; a step that faults, as by an overflow, has no effect\n";
 
@@ -76,14 +82,10 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
             text += &run(lemma, style);
         }
     }
-    let is_inductive = |judgement: &Judgement| {
-        matches!(judgement.verdict, Verdict::Proved | Verdict::Vacuous | Verdict::NoStep)
-    };
     if !judgements.iter().any(is_inductive) {
         return text;
     }
-    text += if verdicts.has_liars() { LYING } else { HONEST };
-    text += FAULTS;
+    text += &covered_failures(verdicts);
     let assumed = verdicts.assumptions();
     if !assumed.is_empty() {
         text += &format!("assumed: {}\n", assumed.join("; "));
@@ -102,6 +104,33 @@ pub fn verdicts(verdicts: &Verdicts, style: &Style) -> String {
         text += &format!("search: {}\n", search(verdicts));
     }
     text
+}
+
+fn is_inductive(judgement: &Judgement) -> bool {
+    matches!(judgement.verdict, Verdict::Proved | Verdict::Vacuous | Verdict::NoStep)
+}
+
+/// The lines on the failures that the inductive claims and lemmas allow.
+fn covered_failures(verdicts: &Verdicts) -> String {
+    let inductive = verdicts.findings.judgements.iter().filter(|it| is_inductive(it));
+    let (ranked, others): (Vec<&Judgement>, Vec<_>) =
+        inductive.partition(|judgement| assumes(judgement, FAIR_DELIVERY));
+    if ranked.is_empty() {
+        return [if verdicts.has_liars() { LYING } else { HONEST }, FAULTS].concat();
+    }
+    if others.is_empty() {
+        return FAIR.to_owned();
+    }
+    let names: Vec<&str> = ranked.iter().map(|judgement| &*judgement.name).collect();
+    format!(
+        "{FAIR}except for {}: links may also lose messages, nodes may stop, and steps may fault\n",
+        listed(&names)
+    )
+}
+
+/// Whether a verdict has the assumption with a name.
+fn assumes(judgement: &Judgement, name: &str) -> bool {
+    judgement.assumed.iter().any(|assumed| assumed == name)
 }
 
 /// The method of a proof with the word that has chosen it, unless it is the plain one.
@@ -300,12 +329,18 @@ fn described(assumptions: &[Assumption]) -> String {
 
 /// The verdict on the proved claim with an index, if a trial takes its proof back.
 fn withdrawn(judgements: &[Judgement], index: usize, trial: &Trial) -> Option<(Answer, String)> {
-    let (Verdict::Proved, Trial::Searched(searched)) = (&judgements.get(index)?.verdict, trial)
-    else {
+    let judgement = judgements.get(index)?;
+    let (Verdict::Proved, Trial::Searched(searched)) = (&judgement.verdict, trial) else {
         return None;
     };
-    let Refutation::Run { claim, breach } = searched.refutation.as_ref()? else {
-        return Some((Answer::Unknown, "not proved: the search finds a miscompilation".to_owned()));
+    let not_proved = |reason: &str| Some((Answer::Unknown, format!("not proved: {reason}")));
+    let (claim, breach) = match searched.refutation.as_ref()? {
+        Refutation::Run { claim, breach } => (claim, breach),
+        Refutation::Fault if assumes(judgement, NO_FAULTS) => {
+            return not_proved(&format!("it needs `{NO_FAULTS}`, but the run below has a fault"));
+        }
+        Refutation::Fault => return None,
+        Refutation::Miscompiled => return not_proved("the search finds a miscompilation"),
     };
     match breach {
         _ if index == *claim => Some((Answer::No, format!("violated: {}", explanation(breach)))),
@@ -315,7 +350,7 @@ fn withdrawn(judgements: &[Judgement], index: usize, trial: &Trial) -> Option<(A
         Breach::Certain(_) => None,
         Breach::Possible(_) | Breach::Absent => {
             let violated = &judgements.get(*claim).expect("the trial has found it there").name;
-            Some((Answer::Unknown, format!("not proved: it shares its proof with `{violated}`")))
+            not_proved(&format!("it shares its proof with `{violated}`"))
         }
     }
 }
@@ -346,9 +381,13 @@ pub fn search(verdicts: &Verdicts) -> String {
         Trial::Skipped(reason) => return format!("none, because {reason}"),
         Trial::Searched(searched) => searched,
     };
-    let Searched { config, excluded, broken, statuses, refutation, .. } = &**searched;
+    let Searched { config, excluded, broken, covers_faults, statuses, refutation, .. } =
+        &**searched;
     let result = match refutation {
+        None if statuses.is_empty() => "no fault, and can check no proved claim",
+        None if *covers_faults => "no fault, and no violation of a proved claim",
         None => "no violation of a proved claim",
+        Some(Refutation::Fault) => "a fault",
         Some(Refutation::Run { .. }) => "a violation",
         Some(Refutation::Miscompiled) => "a miscompilation",
     };
@@ -371,7 +410,7 @@ pub fn search(verdicts: &Verdicts) -> String {
     add("not evaluated there", |status| matches!(status, Status::NotEvaluated(_)));
     add("vacuous there", is_vacuous);
     // The verdict on a violated claim already names the broken assumptions.
-    if refutation.is_none() && !broken.is_empty() {
+    if matches!(refutation, None | Some(Refutation::Fault)) && !broken.is_empty() {
         text +=
             &format!("; that configuration breaks what the proof assumes: {}", described(broken));
     }

@@ -1,4 +1,5 @@
-//! The trial of a proof: a short search for a run that violates a proved claim.
+//! The trial of a proof: a short search for a run that violates a proved claim. If a verdict
+//! assumes that no step faults, a second one looks for a fault.
 //!
 //! The search is bounded in states, so its result does not depend on the speed of the machine. It
 //! leaves out the failures that every proof excludes.
@@ -14,7 +15,7 @@ use evc_prove::{Assumption, Findings, Judgement, Verdict};
 use evc_reference::{Claim, Reference};
 use evc_verify::{Settings, Status};
 
-use super::breach::{Breach, breach};
+use super::breach::{Breach, assumes_no_faults, breach};
 use crate::deployment::read;
 use crate::discovery;
 use crate::error::{Error, Result};
@@ -41,9 +42,12 @@ pub struct Searched {
     pub excluded: Vec<String>,
     /// The assumptions that the configuration breaks before any event.
     pub broken: Vec<Assumption>,
-    /// The search.
+    /// The search that takes a proof back, or else the one for violations.
     pub brief: Case,
-    /// Its verdicts, by the indices of the claims among the judgements of the prover.
+    /// Whether there was also a search for faults.
+    pub covers_faults: bool,
+    /// The verdicts of the search for violations, by the indices of the claims among the
+    /// judgements of the prover.
     pub statuses: BTreeMap<usize, Status>,
     /// The reason why it takes a proof back, if it does.
     pub refutation: Option<Refutation>,
@@ -53,6 +57,8 @@ pub struct Searched {
 pub enum Refutation {
     /// A run violates the claim with this index among the judgements.
     Run { claim: usize, breach: Breach },
+    /// A step of a run faults, although some verdicts assume that none does.
+    Fault,
     /// The compiled program differs from the definition of the language.
     Miscompiled,
 }
@@ -77,6 +83,15 @@ impl<'s> Subject<'s> {
     fn proved(self) -> impl Iterator<Item = &'s Judgement> {
         let judgements = self.findings.judgements.iter();
         judgements.filter(|it| it.is_about_runs && matches!(it.verdict, Verdict::Proved))
+    }
+
+    /// Whether a proved claim has the assumption that no step faults.
+    fn assumes_no_faults(self) -> bool {
+        let mut judgements = self.findings.judgements.iter().enumerate();
+        judgements.any(|(index, judgement)| {
+            matches!(judgement.verdict, Verdict::Proved)
+                && assumes_no_faults(&self.findings.assumed_by(index))
+        })
     }
 
     /// The index of the judgement on a claim of an analysis, if it is proved. A lemma may have the
@@ -112,7 +127,7 @@ impl Trial {
         named: Option<&Path>,
         host: &dyn Host,
     ) -> Result<Self> {
-        if subject.proved().next().is_none() {
+        if subject.proved().next().is_none() && !subject.assumes_no_faults() {
             return Ok(Self::Skipped("no proved claim can be checked on a run".to_owned()));
         }
         let Some(config) = named.map(Path::to_owned).or_else(|| beside(subject.files, file)) else {
@@ -163,7 +178,7 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
     let settings = Settings {
         failures: Failures { recovery, ..Failures::default() },
         limits: Limits { states: Some(STATES_MAX), ..Limits::default() },
-        // A fault would end the search, and a proof says nothing of faults.
+        // A fault would end the search before it has tried the claims that allow faults.
         allows_faults: true,
         runs: Some(0),
         ..Settings::default()
@@ -171,8 +186,8 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
     let analysis = &deployment.analysis.clone();
     let is_proved =
         |reference: &Reference, claim| subject.index(analysis, reference, claim).is_some();
-    let brief = Case::brief(settings, deployment, is_proved, host)?;
-    if brief.findings.claims.is_empty() {
+    let mut brief = Case::brief(settings.clone(), deployment.clone(), is_proved, host)?;
+    if brief.findings.claims.is_empty() && !subject.assumes_no_faults() {
         return Ok(Trial::Skipped(format!(
             "`{}` lacks a parameter of the proof",
             config.display()
@@ -189,7 +204,7 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
         Breach::Certain(broken) => broken,
         Breach::Possible(_) | Breach::Absent => Vec::new(),
     };
-    let refutation = match &brief.findings.found {
+    let mut refutation = match &brief.findings.found {
         _ if matches!(brief.findings.confirmation, Some(Err(_))) => Some(Refutation::Miscompiled),
         Some(found) if let Some((claim, _)) = &found.claim => {
             let claim = index(*claim);
@@ -198,8 +213,22 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
         }
         Some(_) | None => None,
     };
+    let covers_faults = refutation.is_none() && subject.assumes_no_faults();
+    if covers_faults {
+        let settings = Settings { allows_faults: false, ..settings };
+        let for_faults = Case::brief(settings, deployment, |_, _| false, host)?;
+        refutation = match &for_faults.findings.confirmation {
+            Some(Err(_)) => Some(Refutation::Miscompiled),
+            _ => for_faults.findings.found.as_ref().map(|_| Refutation::Fault),
+        };
+        if refutation.is_some() {
+            brief = for_faults;
+        }
+    }
     let config = config.to_owned();
-    Ok(Trial::Searched(Searched { config, excluded, broken, brief, statuses, refutation }.into()))
+    let searched =
+        Searched { config, excluded, broken, brief, covers_faults, statuses, refutation };
+    Ok(Trial::Searched(searched.into()))
 }
 
 /// Whether `evc verify` lets a node of a deployment restart without its state.

@@ -195,6 +195,9 @@ impl Case {
 
     /// Says that no property was checked, and which propositions could be.
     fn unclaimed(&self) -> String {
+        if !self.reference.claims().is_empty() {
+            return "no property was checked: the search was only for faults\n".to_owned();
+        }
         let unclaimed = self.reference.unclaimed();
         let mut text = "no property was checked: the specification has none\n".to_owned();
         if let Some(first) = unclaimed.first() {

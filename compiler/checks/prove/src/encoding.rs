@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use evc_hir::LocalId;
-use evc_ir::{FunctionId, MessageId, ParamId, Ty};
+use evc_ir::{Direction, FunctionId, MessageId, ParamId, Ty};
 
 use crate::accessors::{InstanceAccessor, RefinedPart};
 use crate::claim::{Atom, Formula, Intrinsic, Predicate, Relation, Source, Translation};
@@ -292,6 +292,11 @@ impl<'s, 'a> FormulaEncoder<'s, 'a> {
     fn pending(&mut self, instruction: &Value<'a>, class: usize) -> Term {
         let base = self.lowered.translation.classes[class].base();
         let id = MessageId(base.expect("only messages are pending").0);
+        // A computed instruction may hold one of these, but no peer can make a node receive it.
+        let kind = &self.theory.context.system[id];
+        if kind.is_restart() || kind.direction == Direction::Action {
+            return Term::new(false);
+        }
         let mut scope = self.theory.scope(&self.bound);
         let [_, to, message] = &scope.components(instruction)[..] else {
             panic!("an instruction has a delay, a destination and a message");

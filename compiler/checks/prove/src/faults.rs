@@ -1,26 +1,25 @@
-//! The check that no step faults, which a ranking needs: a step that faults consumes its message,
-//! but is no event.
+//! Whether a step may fault. Such a step consumes its message, but is no event. So a ranking has to
+//! assume that there is none, unless the code excludes it.
 //!
-//! The check reads all code of the lowered specification, whether or not a run reaches it. It
-//! cannot read the functions that a configuration gives, so the verdict assumes that they return.
+//! The analysis reads all code of the lowered specification, whether or not a run reaches it. It
+//! cannot read the functions that a configuration gives, so each verdict assumes that they return.
 
-use evc_base::Span;
 use evc_ir::ranges::Ranges;
 use evc_ir::summaries::Summaries;
 use evc_ir::{Expr, ExprKind, Stmt, StmtKind, System, visit};
 
-use crate::claim::{Translated, refuse};
-
-/// Checks that a system spawns no machine, and has no operation that may fault.
-pub(crate) fn check(system: &System) -> Translated<()> {
+/// Whether a system has an operation that may fault. A recursion is one, because its depth and the
+/// number of its tail calls have limits.
+pub(crate) fn may_fault(system: &System) -> bool {
     let root = &system[system.root];
     let mut stmts = Vec::new();
     for action in &root.actions {
         visit::each_stmt(&action.body, &mut |stmt| stmts.push(stmt));
     }
-    stmts.iter().copied().try_for_each(|stmt| check_stmt(system, stmt))?;
-    if let Some(function) = system.functions.iter().find(|function| function.is_recursive) {
-        return may_fault(function.span, "this recursion may go too deep: use a fold");
+    if stmts.iter().copied().any(faults_by_itself)
+        || system.functions.iter().any(|function| function.is_recursive)
+    {
+        return true;
     }
 
     let mut wholes = vec![&root.placement];
@@ -35,45 +34,30 @@ pub(crate) fn check(system: &System) -> Translated<()> {
         visit::each(whole, &mut |expr| exprs.push(expr));
     }
     let summaries = Summaries::within(&system.functions, Ranges::of(system));
-    let is_safe = |expr: &Expr| match expr.kind {
+    exprs.into_iter().any(|expr| match expr.kind {
         // These only pass on the fault of another expression.
-        ExprKind::Invoke(..) | ExprKind::Lazy(_) => true,
-        _ => applies_parameter(expr) || !summaries.faults_by_itself(expr),
-    };
-    match exprs.into_iter().find(|expr| !is_safe(expr)) {
-        Some(expr) => may_fault(expr.span, "this operation may: check the claim with `evc verify`"),
-        None => Ok(()),
-    }
+        ExprKind::Invoke(..) | ExprKind::Lazy(_) => false,
+        _ => !applies_parameter(expr) && summaries.faults_by_itself(expr),
+    })
 }
 
-/// Checks a statement, apart from its expressions and its blocks.
+/// Whether a statement may fault, apart from its expressions and its blocks.
 #[deny(clippy::wildcard_enum_match_arm)]
-fn check_stmt(system: &System, stmt: &Stmt) -> Translated<()> {
+fn faults_by_itself(stmt: &Stmt) -> bool {
     match &stmt.kind {
-        StmtKind::Spawn { .. } | StmtKind::Step { .. } => refuse(
-            stmt.span,
-            "a ranking does not support spawned machines: check the claim with `evc verify`",
-        ),
-        StmtKind::Send { message, .. } if system[*message].is_restart() => refuse(
-            stmt.span,
-            "a ranking needs each message to arrive, but a node refuses a restart from a peer: send \
-             an internal message",
-        ),
-        StmtKind::Send { delay: Some(delay), .. } if !matches!(delay.kind, ExprKind::Int(0..)) => {
-            may_fault(stmt.span, "this delay may be negative: use a constant")
+        // A negative delay is a fault.
+        StmtKind::Send { delay, .. } => {
+            delay.as_ref().is_some_and(|delay| !matches!(delay.kind, ExprKind::Int(0..)))
         }
-        StmtKind::Perform(_) => may_fault(
-            stmt.span,
-            "this computed instruction may have a negative delay: send it in the handler itself",
-        ),
-        StmtKind::Send { .. }
-        | StmtKind::Let(..)
+        // The delay of a computed instruction and the code of other machines are not read.
+        StmtKind::Perform(_) | StmtKind::Spawn { .. } | StmtKind::Step { .. } => true,
+        StmtKind::Let(..)
         | StmtKind::If(..)
         | StmtKind::Case(..)
         | StmtKind::For(..)
         | StmtKind::Set(..)
         | StmtKind::Yield(_)
-        | StmtKind::Stop => Ok(()),
+        | StmtKind::Stop => false,
         StmtKind::InPlace(change) => change.unexpected(),
     }
 }
@@ -84,8 +68,4 @@ fn applies_parameter(expr: &Expr) -> bool {
         ExprKind::Call(function, _) => applies_parameter(function),
         kind => matches!(kind, ExprKind::Param(_)),
     }
-}
-
-fn may_fault(span: Span, cause: &str) -> Translated<()> {
-    refuse(span, &format!("a ranking needs steps that never fault, but {cause}"))
 }

@@ -35,13 +35,14 @@
 //! | contract | a fact about the result of a fold or a recursive function |
 //! | postcondition | the formula of a contract, about the parameters and the result |
 //! | ranking | the messages of which one is pending as long as a liveness property is false |
+//! | link | a guess about what a past event has sent, or about the event that has caused a state |
 //! | visibility | the lemmas that a claim may assume, if one proof file includes others |
 //! | view | the events that an event variable ranges over: past, in flight, or current |
 //!
 //! Reading order:
 //!
 //! 1. `problem`, `claim` and `accessors` translate the text, with `base_classes` and `visibility`.
-//!    `claim::ranking` has the rule for liveness, which needs `faults`.
+//!    `claim::ranking` has the rule for liveness, which needs `delivery` and `faults`.
 //! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms.
 //!    `substitution`, `triggers`, `stable` and `postcondition` give formulas the form that a solver
 //!    needs.
@@ -49,11 +50,12 @@
 //! 4. `theory` builds each `state` and step, with `instances` and `reaction` for spawned machines,
 //!    `clients` for external locations, and `refinement` for ghost state. `encoding` turns a claim
 //!    into a term about a state.
-//! 5. `contracts` proves facts about functions. `candidates` and `access_paths` propose invariants.
+//! 5. `contracts` proves facts about functions. `candidates`, `access_paths` and `links` propose
+//!    invariants.
 //! 6. `induction` keeps an inductive subset, in `stages`. A `method` turns each `obligation` into
 //!    a `query`.
-//! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample` and
-//!    `model`. With a [`Control`], it tries only a part of the proof.
+//! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample`,
+//!    `parameters` and `model`. With a [`Control`], it tries only a part of the proof.
 
 #![expect(
     clippy::indexing_slicing,
@@ -71,6 +73,7 @@ mod context;
 mod contracts;
 mod counterexample;
 mod counting;
+mod delivery;
 mod effects;
 mod encoding;
 mod evaluation;
@@ -108,7 +111,7 @@ mod visibility;
 // The signatures of `evc-api` were released with these paths.
 pub use evc_solver::{
     Assumption, Cache, Change, Control, Counterexample, FAIR_DELIVERY, Findings, Judgement,
-    OTHER_LEMMAS, Program, Progress, ProveError, Refusal, Row, Solver, Task, Verdict,
+    NO_FAULTS, OTHER_LEMMAS, Program, Progress, ProveError, Refusal, Row, Solver, Task, Verdict,
 };
 pub use learn::{complete, learn};
 pub use proof::prove;

@@ -6,7 +6,7 @@ use evc_base::{Diagnostic, Span, codes};
 use evc_hir::{DefId, Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
 use evc_ir::{FunctionId, MessageId, ParamId, System, Ty};
 use evc_lower::observe::{Observation, lower_with_functions};
-use evc_solver::{Assumption, FAIR_DELIVERY, REFINES, Refusal, Task};
+use evc_solver::{Assumption, FAIR_DELIVERY, NO_FAULTS, REFINES, Refusal, Task};
 
 use crate::accessors::{InstanceAccessor, RefinedPart};
 use crate::claim::{
@@ -15,12 +15,12 @@ use crate::claim::{
 use crate::clients::Clients;
 use crate::counting::Sets;
 use crate::encoding::LoweredClaims;
-use crate::faults;
 use crate::refinement::Refined;
 use crate::state::Transitions;
 use crate::term::Term;
 use crate::theory::Theory;
 use crate::visibility::{Place, ProofFiles, Visibility, places};
+use crate::{delivery, faults};
 
 /// A conjecture: a declared claim or lemma, with its formula or the reason why it has none.
 pub(crate) struct Conjecture {
@@ -34,15 +34,19 @@ pub(crate) struct Conjecture {
     pub(crate) is_local: bool,
     /// Whether it uses no intrinsic, so that it has a truth value on a run.
     pub(crate) is_about_runs: bool,
-    /// The assumption of fair delivery, if it has a ranking. `claim` is then the invariant of that
-    /// ranking.
-    pub(crate) fairness: Option<Assumption>,
+    /// The assumptions of its ranking; none if it has no ranking. With one, `claim` is the
+    /// invariant of that ranking.
+    pub(crate) assumed_by_ranking: Vec<Assumption>,
     pub(crate) claim: Translated<Claim>,
 }
 
 impl Conjecture {
     pub(crate) fn is_refinement(&self) -> bool {
         self.kind == REFINES
+    }
+
+    pub(crate) fn is_ranked(&self) -> bool {
+        !self.assumed_by_ranking.is_empty()
     }
 
     /// Its own assumptions that can be stated, by their first indices among all assumptions. Spans
@@ -155,7 +159,7 @@ impl Problem {
                 visibility,
                 is_local: !translation.is_lemma,
                 is_about_runs: translation.is_about_runs(&property.body),
-                fairness: None,
+                assumed_by_ranking: Vec::new(),
                 claim: translate_assuming(&mut translation, lowering, &own, |translation, own| {
                     translation.property(property, own)
                 }),
@@ -191,7 +195,7 @@ impl Problem {
                 visibility,
                 is_local: false,
                 is_about_runs: translation.is_about_runs(expr),
-                fairness: None,
+                assumed_by_ranking: Vec::new(),
                 claim: translate_assuming(&mut translation, lowering, &own, |translation, own| {
                     translation.guarantee(expr, own)
                 }),
@@ -231,7 +235,7 @@ impl Problem {
                     visibility: Visibility::default(),
                     is_local: false,
                     is_about_runs: true,
-                    fairness: None,
+                    assumed_by_ranking: Vec::new(),
                     claim,
                 },
             ));
@@ -402,12 +406,19 @@ fn ranked(
     let guarantee = guarantees.find(|it| it.proposition.kind == ranking.claim.kind);
     let mut own = guarantee.map_or(&hir.assumptions, |it| &it.assumptions).clone();
     own.retain(is_own);
-    let claim = faults::check(&evc_lower::lower(hir, lowering.file)?).and_then(|()| {
+    let system = evc_lower::lower(hir, lowering.file)?;
+    let claim = delivery::check(&system).and_then(|()| {
         translate_assuming(translation, lowering, &own, |it, own| it.ranked(ranking, own))
     });
     let name = name(hir, &ranking.claim);
     let is_selected = task.selected.is_empty() || task.selected.contains(&name);
     translation.has_ranking |= is_selected && claim.is_ok();
+    let names: &[&str] =
+        if faults::may_fault(&system) { &[FAIR_DELIVERY, NO_FAULTS] } else { &[FAIR_DELIVERY] };
+    let assumption = |name: &&str| Assumption::Declared {
+        name: (*name).to_owned(),
+        proposition: Expr { kind: ExprKind::Bool(true), ..ranking.claim },
+    };
     Ok(Conjecture {
         kind: "guarantee",
         name,
@@ -416,10 +427,7 @@ fn ranked(
         is_local: false,
         // A search checks only the guarantees of the specification.
         is_about_runs: guarantee.is_some(),
-        fairness: Some(Assumption::Declared {
-            name: FAIR_DELIVERY.to_owned(),
-            proposition: Expr { kind: ExprKind::Bool(true), ..ranking.claim },
-        }),
+        assumed_by_ranking: names.iter().map(assumption).collect(),
         claim,
     })
 }

@@ -8,8 +8,8 @@ use evc_base::{Diagnostic, SourceMap, codes};
 use evc_hir::LocalId;
 use evc_ir::Ty;
 use evc_solver::{
-    Assumption, Control, FAIR_DELIVERY, Findings, Judgement, OTHER_LEMMAS, Progress, ProveError,
-    Solver, Task, Verdict,
+    Assumption, Control, Findings, Judgement, OTHER_LEMMAS, Progress, ProveError, Solver, Task,
+    Verdict,
 };
 
 use crate::candidates::{Candidate, CandidateGenerator, Origin};
@@ -243,7 +243,8 @@ fn unstable(
         term: variable.name.clone(),
     };
     let names: Vec<Named> = params.iter().zip(&atom.variables).map(named).collect();
-    let verdict = Verdict::NotProved(induction.counterexample(failure, &names, None)?.into());
+    let counterexample = induction.counterexample(failure, &names, None)?;
+    let verdict = Verdict::NotProved(counterexample.into());
     Ok(Judgement::auxiliary(format!("{name} is stable"), verdict))
 }
 
@@ -264,10 +265,6 @@ fn with_vacuity_checked(
         .for_each(|index| groups.entry(conjectures[*index].assumed(hir)).or_default().push(*index));
 
     let mut findings = Findings { assumed: problem.assumed.clone(), ..Findings::default() };
-    let common = problem.assumed.iter().filter_map(|assumption| match assumption {
-        Assumption::Declared { name, .. } => Some(name.clone()),
-        _ => None,
-    });
     let handled = &handled(induction, problem);
     // The group without assumptions of its own is the first.
     for (own, members) in &groups {
@@ -309,20 +306,22 @@ fn with_vacuity_checked(
         }
         impossible.retain(|name| !findings.impossible.contains(name));
         let names = own.iter().map(|index| name(hir, &hir.assumptions[*index]));
-        let names: Vec<String> = names.chain(common.clone()).collect();
+        let names: Vec<String> = names.chain(declared_names(&problem.assumed)).collect();
         for index in members {
             let judgement = judgements.get_mut(index).expect("a member has a judgement");
             judgement.verdict = verdict.clone();
             judgement.assumed.clone_from(&names);
-            if conjectures[*index].fairness.is_some() {
-                judgement.assumed.push(FAIR_DELIVERY.to_owned());
-            }
+            judgement.assumed.extend(declared_names(&conjectures[*index].assumed_by_ranking));
             judgement.impossible.clone_from(&impossible);
         }
     }
     let own: BTreeSet<usize> = groups.into_keys().flatten().collect();
     findings.assumed.extend(own.iter().map(|index| declared(hir, &hir.assumptions[*index])));
-    findings.assumed.extend(proved.iter().find_map(|index| conjectures[*index].fairness.clone()));
+    // All rankings of a specification assume the same.
+    if let Some(ranked) = proved.iter().map(|index| &conjectures[*index]).find(|it| it.is_ranked())
+    {
+        findings.assumed.extend(ranked.assumed_by_ranking.iter().cloned());
+    }
     findings.assumed.extend(problem.implicit(induction.theory));
     let is_refined = |index: &usize| conjectures[*index].is_refinement();
     findings.assumed.extend(proved.iter().any(is_refined).then_some(Assumption::OneProcess));
@@ -331,6 +330,14 @@ fn with_vacuity_checked(
     });
     findings.judgements = judgements.into_values().collect();
     Ok(findings)
+}
+
+/// The names of those among some assumptions that a verdict lists.
+fn declared_names(assumptions: &[Assumption]) -> impl Iterator<Item = String> {
+    assumptions.iter().filter_map(|assumption| match assumption {
+        Assumption::Declared { name, .. } => Some(name.clone()),
+        _ => None,
+    })
 }
 
 /// For each step, the condition that the main class handles its message at its location. It is true
@@ -448,13 +455,14 @@ fn verdict(
                 .open(&[(*id, node.clone())], formula);
         Nodes { node, is_node }
     });
-    let counterexample = induction.counterexample(failure, &names, nodes)?;
+    let counterexample =
+        induction.counterexample(failure, &names, nodes)?;
     let (query, _) = induction.failed_query(failure);
     let symbols = &induction.theory.context.symbols;
     (control.progress)(Progress::Failed {
         name: &conjectures[index].name,
         is_rigid: candidate.after.iter().all(|after| *after == candidate.before),
-        is_ranked: conjectures[index].fairness.is_some(),
+        is_ranked: conjectures[index].is_ranked(),
         is_vague: symbols.has_vague(query.facts.iter().chain(query.goal())),
         query: &query.script(symbols),
     });

@@ -9,6 +9,10 @@ use evc_hir::Expr;
 /// space. evml cannot state this assumption, so its proposition is `true`.
 pub const FAIR_DELIVERY: &str = "fair delivery";
 
+/// The name of the [`Assumption::Declared`] that a ranking also declares if the specification has
+/// an operation that may fault. Its proposition is `true`, too.
+pub const NO_FAULTS: &str = "no faults";
+
 /// A statement on which a proof rests. `evc-api` has released this type, so it gets no new variant.
 #[derive(Clone, Debug)]
 pub enum Assumption {
@@ -19,7 +23,8 @@ pub enum Assumption {
         /// The constraint.
         proposition: Expr,
     },
-    /// The proposition of an `assume` holds in each state, or a run has [`FAIR_DELIVERY`].
+    /// The proposition of an `assume` holds in each state, or a run has [`FAIR_DELIVERY`] or
+    /// [`NO_FAULTS`].
     Declared {
         /// Its name.
         name: String,
@@ -52,6 +57,9 @@ impl fmt::Display for Assumption {
                 "`{name}`: each message arrives, no node crashes or stops, and no function of the \
                  configuration faults"
             ),
+            Self::Declared { name, .. } if name == NO_FAULTS => {
+                write!(f, "`{name}`: no step has a run-time error, such as an overflow")
+            }
             Self::Declared { name, .. } => write!(f, "`{name}`"),
             Self::Decider(name) => write!(f, "that `{name}` decides equality"),
             Self::Internal(name) => write!(f, "that `{name}` is internal"),

@@ -11,7 +11,7 @@ mod reply;
 mod task;
 mod verdict;
 
-pub use assumption::{Assumption, FAIR_DELIVERY};
+pub use assumption::{Assumption, FAIR_DELIVERY, NO_FAULTS};
 pub use control::{Control, OTHER_LEMMAS, Progress};
 pub use counterexample::{Change, Counterexample, Row};
 pub use dialogue::Dialogue;

@@ -12,10 +12,12 @@
 //! | the argument needs that | which is ensured by |
 //! |---|---|
 //! | the bag is the same in each state | [`Translation::ranked`], which refuses intrinsics |
-//! | each message that arrives gives an event | `faults` |
-//! | the theory can record exactly the real sends | `clients`, and `faults` for spawned machines |
+//! | each message that arrives gives an event | `faults`, or else the assumption `no faults` |
+//! | the theory can record exactly the real sends | `clients` and `delivery` |
 //!
 //! Unknown values do no harm: the invariant holds for all their values, and so for the real ones.
+//! In a step without a fault, each call returns and no integer overflows. So the real values also
+//! meet the contracts of recursive functions, and the solver's arithmetic.
 
 use std::collections::BTreeSet;
 
