@@ -149,6 +149,12 @@ impl Translation {
         self.assumes_state || self.has_ranking
     }
 
+    /// The index of the base class of a message, if a claim reads it at past events.
+    pub(crate) fn base_with_history(&self, message: evc_ir::MessageId) -> Option<usize> {
+        let is_it = |class: &Class| class.has_history && class.base() == Some(MessageId(message.0));
+        self.classes.iter().position(is_it)
+    }
+
     /// The claim that a proposition holds under some assumptions.
     pub(crate) fn guarantee(&mut self, expr: &Expr, assumed: &[Expr]) -> Translated<Claim> {
         self.claim(assumed, |this| this.proposition(expr, true, &Scope::new()))

@@ -386,7 +386,8 @@ impl<'a> Context<'a> {
         Term::apply(self.membership(ty), [collection, element])
     }
 
-    fn membership(&mut self, ty: &Ty) -> String {
+    /// The symbol of [`Self::member`].
+    pub(crate) fn membership(&mut self, ty: &Ty) -> String {
         let element = ty.element().expect("only lists and bags have elements");
         self.operation("member", &[&listed(ty), element], &Ty::Bool)
     }

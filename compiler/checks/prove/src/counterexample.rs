@@ -6,12 +6,13 @@ use std::slice::from_ref;
 use evc_ir::{MessageId, Ty};
 use evc_solver::{Change, Counterexample, Row};
 
-use crate::claim::Section;
+use crate::claim::{Section, Translation};
 use crate::effects::Send;
 use crate::induction::{Failure, Induction};
 use crate::method::{Attempt, selection, triggers};
 use crate::model::Model;
 use crate::obligation::Condition;
+use crate::parameters::{Reading, readings};
 use crate::query::{Answer, Effort, Query};
 use crate::state::Step;
 use crate::term::{Term, Variable, names};
@@ -30,6 +31,40 @@ struct PendingRow {
     terms: Vec<Term>,
 }
 
+impl PendingRow {
+    /// The row with the next values of a model.
+    fn row(&self, model: &mut Model<'_, '_>) -> Row {
+        let values = self.terms.iter().map(|_| model.next(&self.ty)).collect();
+        Row { name: self.name.clone(), values }
+    }
+}
+
+/// A message: whether it exists, its body and its destination.
+type PendingMessage = [PendingRow; 3];
+
+/// The messages from before a step.
+#[derive(Default)]
+struct Earlier {
+    sent: Vec<PendingMessage>,
+    received: Vec<PendingMessage>,
+}
+
+impl Earlier {
+    /// The text of each message, with the next values of a model.
+    fn described(&self, model: &mut Model<'_, '_>) -> Vec<String> {
+        let mut texts = described(&self.sent, model);
+        for received in described(&self.received, model) {
+            let text = format!("{received}, and received");
+            // No process has sent an input.
+            match texts.iter_mut().find(|sent| **sent == received) {
+                Some(sent) => *sent = text,
+                None => texts.push(text),
+            }
+        }
+        texts
+    }
+}
+
 impl Induction<'_, '_> {
     /// The query whose models show a failure, and the attempt that has built it.
     pub(crate) fn failed_query(&mut self, failure: &Failure) -> (Query, &'static dyn Attempt) {
@@ -46,8 +81,9 @@ impl Induction<'_, '_> {
     pub(crate) fn counterexample(
         &mut self,
         failure: &Failure,
+        translation: &Translation,
         named: &[Named],
-        nodes: Option<Nodes>,
+        nodes: Option<&Nodes>,
     ) -> io::Result<Counterexample> {
         let (mut query, attempt) = self.failed_query(failure);
         let unknown =
@@ -59,10 +95,15 @@ impl Induction<'_, '_> {
         let message = step.message.map(|id| &self.theory.context.system[id]);
         let name = message.map_or("boot", |message| &message.name).to_owned();
 
+        let mut known = vec![(Ty::Loc, step.loc.clone())];
+        known.extend(message.map(|it| it.ty.clone()).zip(step.body.clone()));
+        known.extend(named.iter().map(|it| (it.ty.clone(), it.term.clone())));
+        let readings = readings(self.theory, &query, &known);
+
         let mut locations = vec![step.loc.clone()];
         locations.extend(named.iter().filter(|it| it.ty == Ty::Loc).map(|it| it.term.clone()));
         if let Some(nodes) = nodes {
-            self.list_nodes(&nodes, &mut query, &mut locations, attempt.effort())?;
+            self.list_nodes(nodes, &mut query, &mut locations, attempt.effort())?;
         }
         let body = message.zip(step.body.clone()).map(|(message, body)| PendingRow {
             name: String::new(),
@@ -80,6 +121,7 @@ impl Induction<'_, '_> {
         let sends: Vec<_> = step.sends.iter().map(|send| self.sent(send, &mut query)).collect();
         let pending = groups.iter().flatten().chain(sends.iter().flatten());
         query.requested = pending.flat_map(|row| row.terms.clone()).collect();
+        query.requested.extend(readings.iter().flat_map(Reading::terms));
 
         let mut others = 0;
         let query = loop {
@@ -89,14 +131,15 @@ impl Induction<'_, '_> {
             }
             others += 1;
         };
-        let (narrowed, earlier) = self.with_few_messages(&query, attempt.effort())?;
+        let (narrowed, earlier) = self.with_few_messages(&query, translation, attempt.effort())?;
+        let none = Earlier::default();
 
         // Only a model that the solver has checked is sure to meet the assumptions.
         let tries = [
-            (&narrowed, &earlier[..], Effort::MACROS),
-            (&query, &[], Effort::MBQI),
-            (&narrowed, &earlier[..], attempt.effort()),
-            (&query, &[], attempt.effort()),
+            (&narrowed, &earlier, Effort::MACROS),
+            (&query, &none, Effort::MBQI),
+            (&narrowed, &earlier, attempt.effort()),
+            (&query, &none, attempt.effort()),
         ];
         for (query, earlier, effort) in tries {
             let values = match query.ask(self.solver, &self.theory.context.symbols, effort)? {
@@ -108,17 +151,17 @@ impl Induction<'_, '_> {
                 _ => continue,
             };
             let mut model = Model::new(&self.theory.context, &values);
-            let mut row = |pending: &PendingRow| Row {
-                name: pending.name.clone(),
-                values: pending.terms.iter().map(|_| model.next(&pending.ty)).collect(),
-            };
-            let rows = groups.each_ref().map(|group| group.iter().map(&mut row).collect());
-            let [sends, earlier] = [&sends[..], earlier].map(|messages| {
-                let rows = messages.iter().map(|message| message.each_ref().map(&mut row));
-                rows.filter_map(described).collect()
-            });
-            let change = Some(Change { sends, earlier, ..change(rows) });
-            return Ok(Counterexample { message: Some(name), change, unknown });
+            let rows =
+                groups.each_ref().map(|all| all.iter().map(|it| it.row(&mut model)).collect());
+            let mut change = Change { sends: described(&sends, &mut model), ..change(rows) };
+            for row in readings.iter().map(|reading| reading.row(&mut model)) {
+                // Different terms may have the same value.
+                if !change.variables.contains(&row) {
+                    change.variables.push(row);
+                }
+            }
+            change.earlier = earlier.described(&mut model);
+            return Ok(Counterexample { message: Some(name), change: Some(change), unknown });
         }
         Ok(Counterexample { message: Some(name), change: None, unknown })
     }
@@ -172,52 +215,72 @@ impl Induction<'_, '_> {
         query
     }
 
-    /// The query with the constraint that as few messages as possible were sent before the step,
-    /// and the rows of these messages. Their terms are requested after the others.
+    /// The query with the constraint that as few messages as possible were sent and received before
+    /// the step, and the rows of these messages. Their terms are requested after the others.
     fn with_few_messages(
         &mut self,
         query: &Query,
+        translation: &Translation,
         effort: Effort,
-    ) -> io::Result<(Query, Vec<[PendingRow; 3]>)> {
+    ) -> io::Result<(Query, Earlier)> {
         let needed = self.theory.context.symbols.needed_by(query.terms());
         let before = &self.transitions.before;
         let mut query = query.clone();
-        let mut all = Vec::new();
-        for id in
-            self.theory.messages().filter(|id| needed.has(&Term::new(&before.sent[id.index()])))
-        {
-            let context = &mut self.theory.context;
-            let message = &context.system[id];
-            let any = [context.variable("to", &Ty::Loc), context.variable("body", &message.ty)];
-            let is_sent = before.sent(id, &any[0].name, &any[1].name);
-            let mut ways = Vec::new();
-            loop {
-                // The solver finds models most easily if the relation is given by a definition.
-                let is_listed = is_sent.equals(&Term::any(ways.clone()));
-                let mut bounded = query.clone();
-                bounded.facts.push(Term::triggered(&any, &[&is_sent], &is_listed));
-                if self.is_possible(&bounded, effort)? {
-                    query = bounded;
-                    break;
-                }
-                if ways.len() == EARLIER_MAX {
-                    break;
-                }
-                let pending = self.any_message(id, &mut query);
-                let [is_real, body, to] = pending.each_ref().map(|pending| &pending.terms[0]);
-                let is_it = any[0].name.equals(to).and(&any[1].name.equals(body));
-                query.facts.push(is_real.and(&before.sent(id, to, body)));
-                query.requested.extend([is_real, body, to].map(Term::clone));
-                ways.push(is_it);
-                all.push(pending);
+        let mut earlier = Earlier::default();
+        for id in self.theory.messages() {
+            let sent = &before.sent[id.index()];
+            if needed.has(&Term::new(sent)) {
+                earlier.sent.extend(self.list_messages(id, sent, &mut query, effort)?);
             }
         }
-        Ok((query, all))
+        for id in self.theory.messages() {
+            if let Some(class) = translation.base_with_history(id) {
+                let received = &before.observed[class];
+                earlier.received.extend(self.list_messages(id, received, &mut query, effort)?);
+            }
+        }
+        Ok((query, earlier))
+    }
+
+    /// Adds as few messages of a kind as possible to a query, and the constraint that a relation of
+    /// locations and bodies has just these. If the failure needs too many, it may have others.
+    fn list_messages(
+        &mut self,
+        id: MessageId,
+        relation: &str,
+        query: &mut Query,
+        effort: Effort,
+    ) -> io::Result<Vec<PendingMessage>> {
+        let context = &mut self.theory.context;
+        let message = &context.system[id];
+        let any = [context.variable("to", &Ty::Loc), context.variable("body", &message.ty)];
+        let has_any = Term::apply(relation, names(&any));
+        let mut listed = Vec::new();
+        let mut ways = Vec::new();
+        loop {
+            // The solver finds models most easily if the relation is given by a definition.
+            let is_listed = has_any.equals(&Term::any(ways.clone()));
+            let mut bounded = query.clone();
+            bounded.facts.push(Term::triggered(&any, &[&has_any], &is_listed));
+            if self.is_possible(&bounded, effort)? {
+                *query = bounded;
+                return Ok(listed);
+            }
+            if ways.len() == EARLIER_MAX {
+                return Ok(listed);
+            }
+            let pending = self.any_message(id, query);
+            let [is_real, body, to] = pending.each_ref().map(|pending| &pending.terms[0]);
+            query.facts.push(is_real.and(&Term::apply(relation, [to, body])));
+            query.requested.extend([is_real, body, to].map(Term::clone));
+            ways.push(any[0].name.equals(to).and(&any[1].name.equals(body)));
+            listed.push(pending);
+        }
     }
 
     /// Adds three constants to a query, for one message: whether it exists, its body and its
     /// destination.
-    fn any_message(&mut self, id: MessageId, query: &mut Query) -> [PendingRow; 3] {
+    fn any_message(&mut self, id: MessageId, query: &mut Query) -> PendingMessage {
         let message = &self.theory.context.system[id];
         [&Ty::Bool, &message.ty, &Ty::Loc].map(|ty| {
             let constant = self.theory.context.variable("sent", ty);
@@ -229,7 +292,7 @@ impl Induction<'_, '_> {
 
     /// Adds constants to a query for one message of `send`: whether the step sends it, its body and
     /// its destination.
-    fn sent(&mut self, send: &Send, query: &mut Query) -> [PendingRow; 3] {
+    fn sent(&mut self, send: &Send, query: &mut Query) -> PendingMessage {
         let pending = self.any_message(send.message, query);
         let [is_sent, body, to] = pending.each_ref().map(|pending| &pending.terms[0]);
         let is_it = Term::all([send.guard.clone(), send.to.equals(to), send.body.equals(body)]);
@@ -324,10 +387,16 @@ pub(crate) struct Nodes {
     pub(crate) is_node: Term,
 }
 
-/// The text of a message, from the rows that [`Induction::sent`] asks for, if it is sent.
-fn described([is_sent, body, to]: [Row; 3]) -> Option<String> {
-    let text = format!("{} {} to {}", body.name, body.values[0], to.values[0]);
-    (is_sent.values[0] == "true").then_some(text)
+/// The texts of those among some messages that exist, with the next values of a model.
+fn described(messages: &[PendingMessage], model: &mut Model<'_, '_>) -> Vec<String> {
+    let mut texts = Vec::new();
+    for message in messages {
+        let [exists, body, to] = message.each_ref().map(|pending| pending.row(model));
+        if exists.values[0] == "true" {
+            texts.push(format!("{} {} to {}", body.name, body.values[0], to.values[0]));
+        }
+    }
+    texts
 }
 
 /// Builds a `Change` from the rows that [`Induction::counterexample`] asks for, listing each

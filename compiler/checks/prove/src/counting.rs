@@ -234,6 +234,11 @@ pub(crate) fn proper_subsets(context: &mut Context<'_>, ty: &Ty, element: &Term)
     Term::triggered(&pair, &sizes, &only_in(whole, part, element).implies(&is_larger))
 }
 
+/// The [size of a group](group_size), if some code or claim has read it.
+pub(crate) fn known_group_size(context: &Context<'_>, group: &Term) -> Option<Term> {
+    context.symbols.shared(&Description::new("group", &[group])).map(Term::new)
+}
+
 /// The size of a parameter that is a bag or list of different locations.
 pub(crate) fn group_size(context: &mut Context<'_>, ty: &Ty, group: &Term) -> Term {
     context.has_counted = true;

@@ -85,6 +85,7 @@ mod learn;
 mod method;
 mod model;
 mod obligation;
+mod parameters;
 mod postcondition;
 mod problem;
 mod proof;

@@ -243,7 +243,7 @@ fn unstable(
         term: variable.name.clone(),
     };
     let names: Vec<Named> = params.iter().zip(&atom.variables).map(named).collect();
-    let counterexample = induction.counterexample(failure, &names, None)?;
+    let counterexample = induction.counterexample(failure, &problem.translation, &names, None)?;
     let verdict = Verdict::NotProved(counterexample.into());
     Ok(Judgement::auxiliary(format!("{name} is stable"), verdict))
 }
@@ -455,8 +455,9 @@ fn verdict(
                 .open(&[(*id, node.clone())], formula);
         Nodes { node, is_node }
     });
+    let translation = &problem.translation;
     let counterexample =
-        induction.counterexample(failure, &names, nodes)?;
+        induction.counterexample(failure, translation, &names, nodes.as_ref())?;
     let (query, _) = induction.failed_query(failure);
     let symbols = &induction.theory.context.symbols;
     (control.progress)(Progress::Failed {

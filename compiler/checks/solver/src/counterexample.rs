@@ -27,11 +27,13 @@ pub struct Change {
     /// The state variables that the step changes.
     pub after: Vec<Row>,
     /// The messages that were sent before the step, each with its destination: as few as
-    /// the failure needs, and at most three of a kind.
+    /// the failure needs, and at most three of a kind. Those that have arrived end in
+    /// `, and received`.
     pub earlier: Vec<String>,
     /// The messages that the step sends, each with its destination. A broadcast is listed once.
     pub sends: Vec<String>,
-    /// The other parameters that name a location, and the variables of the claim.
+    /// The other parameters that name a location, the variables of the claim, and the values that
+    /// the step or the claim reads of the remaining parameters, such as `home 3`.
     pub variables: Vec<Row>,
 }
 

@@ -12,6 +12,7 @@ use crate::solver::has_solver;
 mod compilation;
 mod contracts;
 mod drafts;
+mod failed_steps;
 mod includes;
 mod mistakes;
 mod rankings;
