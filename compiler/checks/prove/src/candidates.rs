@@ -89,6 +89,9 @@ pub(crate) enum Origin {
     Locations,
     /// The guess that a message was sent before it was received.
     Receipts,
+    /// A guess that links the receipts, the states and the sends of past events. Only a proof with
+    /// a ranking has them. It is inductive alone, or with the link that has this index.
+    Link(Option<usize>),
     /// The guess that a message is never sent, or never received. Only the vacuity check uses it.
     NeverSent,
 }
@@ -372,10 +375,7 @@ impl CandidateGenerator<'_, '_> {
             self.add(Origin::NeverSent, &variables, |_, state| {
                 state.sent(id, &loc.name, &body.name).not()
             });
-            let classes = self.lowered.translation.classes.iter();
-            let mut bases = classes.map(|class| class.base().map(|base| MessageId(base.0)));
-            let class = bases.position(|base| base == Some(id));
-            let Some(class) = class.filter(|class| self.has_history(*class)) else { continue };
+            let Some(class) = self.lowered.translation.base_with_history(id) else { continue };
             self.add(Origin::NeverSent, &variables, |_, state| {
                 Term::apply(&state.observed[class], names(&variables)).not()
             });

@@ -82,6 +82,7 @@ mod faults;
 mod induction;
 mod instances;
 mod learn;
+mod links;
 mod method;
 mod model;
 mod obligation;

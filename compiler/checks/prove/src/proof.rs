@@ -83,6 +83,9 @@ pub fn prove(
         generator.claim(index, claim);
     }
     generator.never_sent();
+    if conjectures.iter().any(|conjecture| conjecture.is_ranked() && conjecture.claim.is_ok()) {
+        generator.links();
+    }
     for candidate in &mut generator.made {
         if let Origin::Claim(conjecture) | Origin::View(conjecture) | Origin::Stronger(conjecture) =
             candidate.origin
@@ -456,8 +459,16 @@ fn verdict(
         Nodes { node, is_node }
     });
     let translation = &problem.translation;
-    let counterexample =
+    let mut counterexample =
         induction.counterexample(failure, translation, &names, nodes.as_ref())?;
+    // The links may keep the solver from finding any model. A step that breaks one is still a help.
+    let is_link = |number: &usize| matches!(candidates[*number].origin, Origin::Link(_));
+    if counterexample.change.is_none() && failure.premises.iter().any(is_link) {
+        let premises = failure.premises.iter().copied().filter(|it| !is_link(it)).collect();
+        let unlinked = Failure { premises, ..*failure };
+        counterexample =
+            induction.counterexample(&unlinked, translation, &names, nodes.as_ref())?;
+    }
     let (query, _) = induction.failed_query(failure);
     let symbols = &induction.theory.context.symbols;
     (control.progress)(Progress::Failed {

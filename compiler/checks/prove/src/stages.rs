@@ -4,6 +4,7 @@
 //! 2. Claims about one process, with guesses about states.
 //! 3. The stability of the predicates of the proof, and guesses about locations.
 //! 4. The lemmas, and all claims that are left.
+//! 5. If one of these fails in a proof with a ranking: the links, and then the fourth stage again.
 //!
 //! Access paths take many queries. So if other claims need the lemmas anyway, the first stage is
 //! postponed until the lemmas are proved, and skipped for the claims that follow from them.
@@ -15,7 +16,7 @@ use crate::candidates::{Candidate, Origin};
 use crate::claim::{Section, Source};
 use crate::induction::{Failure, Induction};
 use crate::method::Method;
-use crate::method::selection::SELECTION;
+use crate::method::selection::{LINKS, SELECTION};
 use crate::method::triggers::{COMPARISON, TRIGGERS};
 use crate::problem::{Conjecture, Problem};
 
@@ -128,7 +129,14 @@ pub(crate) fn search(
         let open: Vec<usize> = with_paths.iter().copied().filter(is_open).collect();
         try_paths(induction, conjectures, &open)?;
     }
-    let failures = induction.extend(&rest, method, true)?;
+    let mut failures = induction.extend(&rest, method, true)?;
+    // The links would slow down the queries of a proof that does not need them.
+    let links = those(&|origin| matches!(origin, Origin::Link(_)));
+    let is_claim = |it: &Failure| matches!(candidates[it.candidate].origin, Origin::Claim(_));
+    if !links.is_empty() && failures.iter().any(is_claim) {
+        induction.extend(&links, &|_| &LINKS, false)?;
+        failures = induction.extend(&rest, method, true)?;
+    }
     Ok(Search { failures, unstable, has_used_lemmas: true })
 }
 

@@ -9,7 +9,7 @@ use std::slice::from_ref;
 use evc_ir::Ty;
 
 use super::{Attempt, Method, triggers};
-use crate::candidates::Candidate;
+use crate::candidates::{Candidate, Origin};
 use crate::claim::Section;
 use crate::context::Context;
 use crate::obligation::{Condition, Obligation};
@@ -56,6 +56,10 @@ pub(crate) const SELECTION: Method = Method {
     after_failure: None,
 };
 
+/// The method for links. All of them together would exhaust the work of a quick query.
+pub(crate) const LINKS: Method =
+    Method { guess: &[&plain(Premises::Linked, Effort::QUICK)], ..SELECTION };
+
 /// The attempt that produces counterexamples: its models come closest to satisfying all premises.
 pub(crate) const MODEL: &dyn Attempt = &instantiated(Premises::All, Effort::QUICK);
 
@@ -71,6 +75,8 @@ struct Selection {
 enum Premises {
     /// No premises. A step assumes only the candidate itself, at the Skolem constants of the goal.
     Own,
+    /// The premise that a link names, if it names one.
+    Linked,
     /// The premises of `EarlierUncounted` that are guesses, or stand directly before the candidate.
     Latest,
     /// The uncounted premises of `Earlier`, and the candidate itself.
@@ -160,6 +166,7 @@ impl Selection {
                 // Lemmas with stable predicates hinder a query without explicit triggers.
                 _ if matches!(other.section, Section::Stable(_)) => false,
                 Premises::Own => false,
+                Premises::Linked => candidates[candidate].origin == Origin::Link(Some(*number)),
                 Premises::Latest => {
                     is_earlier_uncounted && (!other.is_required || Some(number) > latest)
                 }

@@ -4,12 +4,13 @@ use crate::command::{Ended, root, run_in};
 use crate::solver::has_solver;
 
 /// The proofs that take a few seconds, without their endings.
-const SHORT: [&str; 7] = [
+const SHORT: [&str; 8] = [
     "byzantine-paxos/consensus",
     "byzantine-paxos/voting",
     "four-fifths/four-fifths",
     "kv/lifetimes",
     "pbft/pbft-paper",
+    "ping-pong/ping-pong",
     "ring-automaton/automaton",
     "ring-automaton/election",
 ];
@@ -33,15 +34,17 @@ fn check(examples: &[&str]) {
     }
     for example in examples {
         let file = format!("{example}.evml");
-        let mut words = vec!["prove", &file, "--time", "3600"];
-        // Proofs do not support its other claim, a distributed refinement.
-        if *example == "ring-automaton/election" {
-            words.extend(["--check", "one_leader", "--check", "some_leader"]);
-        }
+        let words = ["prove", &file, "--time", "3600"];
         let Ended { status, out, err } = run_in(&root().join("examples"), &words);
         assert_eq!(status, Some(0), "{example}: {out}{err}");
         let search = out.lines().find(|line| line.starts_with("search: ")).expect(&out);
-        assert!(search.ends_with("finds no violation of a proved claim"), "{example}: {search}");
+        // The claims of ping-pong are in its proof file, and a search checks no such ranked claim.
+        let result = if *example == "ping-pong/ping-pong" {
+            "finds no fault, and can check no proved claim"
+        } else {
+            "finds no violation of a proved claim"
+        };
+        assert!(search.ends_with(result), "{example}: {search}");
     }
 }
 
