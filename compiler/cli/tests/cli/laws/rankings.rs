@@ -1,12 +1,13 @@
 //! The law of rankings: a search for liveness finds no violation of a claim that a ranking proves,
-//! in any configuration that meets the printed assumptions. The files of a difference are kept.
+//! in any configuration that meets the printed assumptions. If it finds a fault, then the verdict
+//! has assumed that there is none, and the trial takes it back. The files of a difference are kept.
 
 use std::fs;
 use std::path::Path;
 
 use evc_api::{Disk, Plain, Specification, verify};
 use evc_options::verify::Arguments;
-use evc_prove::{Assumption, Verdict};
+use evc_prove::{Assumption, NO_FAULTS, Verdict};
 use evc_random::{Placement, Relays, relays};
 use evc_runtime::rng::Rng;
 use evc_verify::Status;
@@ -14,24 +15,30 @@ use evc_verify::Status;
 use super::arguments::parse;
 use super::campaign;
 use super::proofs::findings;
+use crate::command::{Ended, run_in};
 use crate::solver::has_solver;
 
-/// The options of each search. A fault would end it before it comes to liveness.
-const OPTIONS: [&str; 7] =
-    ["--allow-faults", "--local", "300", "--max-states", "5000", "--runs", "0"];
+/// The options of each search.
+const OPTIONS: [&str; 6] = ["--local", "300", "--max-states", "5000", "--runs", "0"];
 
 /// The numbers of the texts and of their results.
 #[derive(Debug, Default)]
 struct Tally {
     texts: u64,
     proved: u64,
+    /// The proofs that have no lemma.
+    unaided: u64,
     /// The complete searches in which a proved claim has held.
     held: u64,
+    /// Those of them whose verdict has assumed that no step faults.
+    held_without_faults: u64,
+    /// The searches that have found a fault.
+    faults: u64,
 }
 
 /// Checks the text with a seed, whose files go to a folder.
 fn check(seed: u64, folder: &Path, tally: &mut Tally) -> Result<(), String> {
-    let Relays { specification, proof, placements } = relays(&mut Rng::new(seed));
+    let Relays { specification, proof, has_lemmas, placements } = relays(&mut Rng::new(seed));
     fs::create_dir_all(folder).expect("the folder for temporary files can be written");
     let write = |name: &str, text: &str| {
         fs::write(folder.join(name), text).expect("the folder is there");
@@ -46,6 +53,8 @@ fn check(seed: u64, folder: &Path, tally: &mut Tally) -> Result<(), String> {
         return Ok(());
     }
     tally.proved += 1;
+    tally.unaided += u64::from(!has_lemmas);
+    let assumes_no_faults = claim.assumed.iter().any(|name| name == NO_FAULTS);
     let needs_nodes = findings.assumed.iter().any(|it| matches!(it, Assumption::InternalToNodes));
     let specification = Specification::load(Disk, &path).expect("the prover has read it");
     let arguments: Arguments = parse(["verify", &path].into_iter().chain(OPTIONS));
@@ -56,8 +65,20 @@ fn check(seed: u64, folder: &Path, tally: &mut Tally) -> Result<(), String> {
         let config = write("f.toml", &configuration);
         let deployment = specification.configure(&config).map_err(|error| error.to_string())?;
         let report = verify(&deployment, &arguments.settings(), &Plain);
-        match report.map_err(|error| error.to_string())?.last().status(&claim.name) {
-            Some(Status::Held(_)) => tally.held += 1,
+        let report = report.map_err(|error| error.to_string())?;
+        if report.trace().is_some_and(|trace| trace.summary().faults > 0) {
+            if !assumes_no_faults {
+                return Err(format!("a step faults, but the proof of {path} has overlooked it"));
+            }
+            tally.faults += 1;
+            check_trial(folder)?;
+            continue;
+        }
+        match report.last().status(&claim.name) {
+            Some(Status::Held(_)) => {
+                tally.held += 1;
+                tally.held_without_faults += u64::from(assumes_no_faults);
+            }
             Some(Status::Covered | Status::Vacuous(_)) => {}
             status => {
                 let options = OPTIONS.join(" ");
@@ -66,6 +87,15 @@ fn check(seed: u64, folder: &Path, tally: &mut Tally) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+/// Checks that `evc prove` shows a fault with the files in a folder, and takes its verdict back.
+fn check_trial(folder: &Path) -> Result<(), String> {
+    let Ended { status, out, err } = run_in(folder, &["prove", "f.evml", "--runs", "0"]);
+    if status == Some(1) && out.contains("`no faults`") && !out.contains("arrives: proved") {
+        return Ok(());
+    }
+    Err(format!("the trial in {} overlooks a fault:\n{out}{err}", folder.display()))
 }
 
 /// Checks the texts with some seeds. `name` is a part of the name of their folder.
@@ -91,8 +121,9 @@ fn check_all(seeds: impl Iterator<Item = u64>, name: &str) -> Tally {
 #[ignore = "slow"]
 fn ranked_claims_hold_in_all_fair_runs() {
     if has_solver() {
-        let Tally { texts, proved, held } = check_all(0..16, "rankings");
-        assert!(4 * proved >= texts && held >= proved);
+        let tally = check_all(0..32, "rankings");
+        assert!(4 * tally.proved >= tally.texts && tally.held >= tally.proved);
+        assert!(tally.unaided > 0 && tally.held_without_faults > 0 && tally.faults > 0);
     }
 }
 
