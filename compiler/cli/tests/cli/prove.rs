@@ -12,9 +12,11 @@ use crate::solver::has_solver;
 mod compilation;
 mod contracts;
 mod drafts;
+mod failed_steps;
 mod includes;
 mod mistakes;
 mod rankings;
+mod searched;
 #[cfg(unix)]
 mod solvers;
 mod trials;
