@@ -8,7 +8,8 @@ use evc_deduce::Deduction;
 use evc_driver::{Analysis, is_proof_warning, snapshot};
 use evc_ir::System;
 use evc_prove::{
-    Assumption, Control, Findings, Progress, ProveError, Refusal, Sameness, Solver, Task, Verdict,
+    Assumption, Control, Findings, Lemmas, Progress, ProveError, Refusal, Sameness, Solver, Task,
+    Verdict,
 };
 use evc_reference::Reference;
 use evc_runtime::stack;
@@ -212,12 +213,19 @@ impl Prover<'_> {
             Some(deduction) => deduction.findings.clone(),
             None => self.induction(proof.as_ref(), &mut solver)?,
         };
+        let mut partial = None;
         if proof.is_none()
             && searches
-            && let Some(text) = self.learn(&path, &findings, &mut solver)?
+            && let Some(Lemmas { text, claims }) = self.learn(&path, &findings, &mut solver)?
         {
-            report.learned = Some(Learned { path: path.clone(), text: text.clone() });
-            show(report, Section::Learned)?;
+            let learned = Learned { path: path.clone(), text: text.clone() };
+            if !claims.is_empty() {
+                report.learned = Some(learned);
+                show(report, Section::Learned)?;
+            } else {
+                // A file would keep later proofs from learning, also after the text is mended.
+                partial = Some(learned);
+            }
             proof = Some(self.with_proof(&path, &text)?);
             // The lemmas observe further classes, so the proof is about another system.
             self.compare_proved_system(proof.as_ref(), report, &mut solver)?;
@@ -260,6 +268,10 @@ impl Prover<'_> {
         show(report, Section::Verdicts)?;
         if searches && report.search().is_none() && !unproved.is_empty() {
             report.violation = self.violation(&unproved)?;
+        }
+        if partial.is_some() && report.search().is_none() {
+            report.guessed = partial;
+            show(report, Section::Guessed)?;
         }
         // The search takes seconds, which a user who works on one claim would not want to wait.
         if searches
@@ -464,7 +476,7 @@ impl Prover<'_> {
         path: &str,
         findings: &Findings,
         solver: &mut Solver,
-    ) -> Result<Option<String>, Stop> {
+    ) -> Result<Option<Lemmas>, Stop> {
         let unproved = unproved(findings);
         if unproved.is_empty() {
             return Ok(None);

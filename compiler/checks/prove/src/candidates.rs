@@ -35,6 +35,8 @@ pub(crate) struct Candidate {
     pub(crate) after: Vec<Term>,
     /// For each step, a true formula that helps the solver to compare cardinalities.
     pub(crate) hints: Vec<Term>,
+    /// The cardinalities in the post-state of each step.
+    pub(crate) counts_after: Vec<Vec<Count>>,
     pub(crate) origin: Origin,
     pub(crate) section: Section,
     /// The visibility of its claim; `None` if it comes from no claim.
@@ -121,12 +123,14 @@ impl CandidateGenerator<'_, '_> {
         let (before, counts) = at(&self.transitions.before);
         let mut after = Vec::new();
         let mut hints = Vec::new();
+        let mut counts_after = Vec::new();
         for step in &self.transitions.steps {
             let (term, later) = at(&step.after);
             after.push(term);
             hints.push(Term::all(
                 counts.iter().zip(&later).map(|(one, other)| hint(variables, one, other)),
             ));
+            counts_after.push(later);
         }
         let is_counted =
             |variable: &&Variable| counts.iter().any(|count| count.params.contains(variable));
@@ -148,6 +152,7 @@ impl CandidateGenerator<'_, '_> {
             after,
             origin,
             hints,
+            counts_after,
             views: BTreeMap::new(),
             is_required,
             counted,

@@ -1,81 +1,71 @@
-//! Learns the invariants of a proof, so that the user need not write them.
+//! Learns the lemmas of a proof, so that the user need not write them.
 //!
-//! The types of a specification suggest predicates about messages, states and parameters. The front
-//! end translates their text, and a search finds universal clauses over them. The result is the
-//! text of a proof. Nothing here is trusted: [`prove`] checks that text like a written one.
+//! `evc_guess` enumerates the short clauses that hold in random runs. A search picks those that
+//! the claims need, and that are inductive together. The result is the text of a proof. Nothing
+//! here is trusted: [`prove`] checks that text like a written one.
 //!
-//! | term | is |
-//! |---|---|
-//! | predicate | a boolean expression of evml with parameters |
-//! | cube | a conjunction of predicates and their negations, over variables |
-//! | diagram | the cube of all literals that a model makes true of some values |
-//! | lemma | the statement that a cube holds for no values |
-//! | sample | a state that counts as reachable |
-//! | target | the states that a claim or a lemma excludes |
-//!
-//! Reading order: `predicates` and `cube` define the formulas; `language` derives the predicates
-//! from the types, and `abstraction` encodes them; `session` talks to the solver; `simulation`
-//! makes `samples`; `consecution` finds counterexamples to induction; `search` finds the lemmas;
-//! `names` and `text` write them.
+//! Reading order: `abstraction` encodes the guesses and the claims; `session` talks to the solver;
+//! `search` finds the lemmas.
 
 mod abstraction;
-mod consecution;
-mod cube;
-mod language;
-mod names;
-mod predicates;
-mod samples;
 mod search;
 mod session;
-mod simulation;
-mod text;
 
-use std::io;
+use std::collections::BTreeSet;
 
-use evc_solver::{Control, Program, ProveError, Solver, Task, Verdict};
+use evc_guess::{Analyse, Guesser, Predicate};
+use evc_hir::Expr;
+use evc_solver::{Control, Judgement, Program, ProveError, Solver, Task, Verdict};
 use evc_spec::Analysis;
 
 use self::abstraction::Abstraction;
-use self::cube::Cube;
-use self::language::{Language, language};
-use self::names::Names;
-use self::search::Search;
+use self::search::{Outcome, Progress, Search};
 use self::session::Session;
-use self::text::{LIBRARY, Writer};
-use crate::claim::{Predicate, Source};
+use crate::claim::{self, Atom, Source};
 use crate::problem::{Conjecture, Problem};
 use crate::proof::prove;
 
-/// The maximum number of predicates.
-const PREDICATES_MAX: usize = 200;
+/// The greatest size of a guess in each round of a search. Small guesses are few, and often
+/// suffice.
+const SIZES: [usize; 5] = [3, 4, 5, 6, 7];
 
-/// The maximum work of the searches, in the units of z3. The simulation before a search gets half
-/// as much as that search.
+/// The maximum work of the solver in all rounds, in the units of z3.
 const WORK_MAX: u64 = 80_000_000;
+
+/// The maximum work for guessing in all rounds, in the units of `evc_guess`.
+const GUESSING_WORK_MAX: u64 = 10_000_000_000;
 
 /// The factor by which [`complete`] does less work.
 const SHORTER: u64 = 4;
 
+/// Lemmas that [`prove`] has proved.
+pub struct Lemmas {
+    /// Their text, as a proof file.
+    pub text: String,
+    /// The names of the claims that follow from them. If there is none, the lemmas only show that
+    /// some steps preserve a claim.
+    pub claims: Vec<String>,
+}
+
 /// Searches for a proof of the `selected` claims, or of all guarantees if none is selected.
 /// `analyse` analyses the specification with the text of a proof.
 ///
-/// Returns the text of a proof with which [`prove`] has proved at least one of the claims. Its
-/// first line names these claims. There is no text if the search gives up on all claims that need a
-/// lemma, or if the solver is not z3. The search is limited in the solver's own units of work, so
-/// the result does not depend on the speed of the machine.
+/// There are no lemmas if none helps a claim, or if the solver is not z3. The search is limited in
+/// the solver's own units of work, so the result does not depend on the speed of the machine.
 ///
 /// # Errors
 /// If the specification cannot be compiled, has no such claim, or the solver fails.
 pub fn learn(
     selected: &[String],
-    analyse: &dyn Fn(&str) -> Analysis,
+    analyse: Analyse<'_>,
     solver: &mut Solver,
-) -> Result<Option<String>, ProveError> {
-    let learning = LearningTask { selected, proved: &[], analyse, work: WORK_MAX };
-    let found = learning.lemmas(solver)?;
-    Ok(found.map(|(claims, text)| {
-        format!("(* Learned invariants for `{}`. *)\n\n{text}", claims.join("`, `"))
-    }))
+) -> Result<Option<Lemmas>, ProveError> {
+    let learning = LearningTask { selected, proved: &[], analyse, saving: 1 };
+    let mut lemmas = learning.find_lemmas(solver)?;
+    if let Some(Lemmas { text, claims }) = lemmas.as_mut().filter(|it| !it.claims.is_empty()) {
+        *text = format!("(* Learned invariants for `{}`. *)\n\n{text}", claims.join("`, `"));
+    }
+    Ok(lemmas)
 }
 
 /// Like [`learn`], but a short search for the lemmas that a proof lacks. `analyse` analyses the
@@ -87,11 +77,12 @@ pub fn learn(
 pub fn complete(
     selected: &[String],
     proved: &[String],
-    analyse: &dyn Fn(&str) -> Analysis,
+    analyse: Analyse<'_>,
     solver: &mut Solver,
 ) -> Result<Option<String>, ProveError> {
-    let learning = LearningTask { selected, proved, analyse, work: WORK_MAX / SHORTER };
-    Ok(learning.lemmas(solver)?.map(|(_, text)| text))
+    let learning = LearningTask { selected, proved, analyse, saving: SHORTER };
+    let found = learning.find_lemmas(solver)?;
+    Ok(found.filter(|lemmas| !lemmas.claims.is_empty()).map(|lemmas| lemmas.text))
 }
 
 /// A search for lemmas.
@@ -99,57 +90,120 @@ struct LearningTask<'l> {
     selected: &'l [String],
     /// The names of the claims that it may assume.
     proved: &'l [String],
-    analyse: &'l dyn Fn(&str) -> Analysis,
-    /// The work that it may spend, in the units of z3.
-    work: u64,
+    analyse: Analyse<'l>,
+    /// The factor by which it does less than the maximum work.
+    saving: u64,
 }
 
 impl LearningTask<'_> {
-    /// The names of the claims that are proved in the end, and the text of the lemmas.
-    fn lemmas(&self, solver: &mut Solver) -> Result<Option<(Vec<String>, String)>, ProveError> {
-        let Self { selected, proved, analyse, work } = *self;
+    /// Searches in rounds with ever larger guesses, and returns the lemmas that prove most.
+    fn find_lemmas(&self, solver: &mut Solver) -> Result<Option<Lemmas>, ProveError> {
         if solver.program() != Program::Z3 {
             return Ok(None);
         }
-        let plain = analyse("");
+        let plain = (self.analyse)("");
         let problem = Problem::new(&task(&plain, &[])?).map_err(ProveError::NotLowered)?;
-        let is_defined = |it: &Predicate| matches!(it.source, Source::Definition(_));
-        if problem.translation.predicates.iter().any(is_defined) {
+        let is_defined = |it: &claim::Predicate| matches!(it.source, Source::Definition(_));
+        let claims = claims(&problem.conjectures, self.selected)?;
+        if claims.is_empty() || problem.translation.predicates.iter().any(is_defined) {
             return Ok(None);
         }
-        let claims = claims(&problem.conjectures, selected)?;
-        let names = &Names::of(&plain.sources);
-        let can_import = |name: &&str| analyse(&format!("import {name}")).is_sound();
-        let missing = LIBRARY.into_iter().filter(can_import).collect();
-        let Language { predicates, helpers } =
-            language(&plain.hir, names, &problem.translation.classes);
-        let writer = Writer { names, helpers: &helpers, missing };
-
-        let can_change = predicates.iter().any(|predicate| !predicate.kind.is_rigid());
-        if claims.is_empty() || !can_change || predicates.len() > PREDICATES_MAX {
-            return Ok(None);
-        }
-        let stated = analyse(&writer.statements(&predicates));
-        // This fails if the specification hides a name that a predicate needs, or has a state that
-        // the theory cannot express.
-        let Some(problem) = task(&stated, &[]).ok().and_then(|task| Problem::new(&task).ok())
-        else {
+        let observed = observed_classes(&problem, &claims);
+        let guessing_work = GUESSING_WORK_MAX / self.saving;
+        let Some(mut guesser) = Guesser::new(&plain, &observed, guessing_work, self.analyse) else {
             return Ok(None);
         };
-        let Some(abstraction) = Abstraction::new(&problem, &predicates, &claims, proved, solver)?
-        else {
-            return Ok(None);
-        };
-        let Learned { claims, cubes, .. } = search(&abstraction, work, solver)?;
-        if cubes.is_empty() {
-            return Ok(None);
+        let mut best: Option<Lemmas> = None;
+        let mut progress = Progress::default();
+        let mut work_left = WORK_MAX / self.saving;
+        for size in SIZES {
+            guesser.guess_up_to(size);
+            let is_last = Some(&size) == SIZES.last() || !guesser.has_work_left();
+            // Each round leaves at least half of the work to the later ones.
+            let work = if is_last { work_left } else { work_left / 2 };
+            let Some(outcome) = self.search(&guesser, &claims, work, solver)? else { break };
+            work_left = work_left.saturating_sub(outcome.work);
+            if outcome.progress > progress && !outcome.lemmas.is_empty() {
+                let guesses = outcome.lemmas.iter().map(|index| &guesser.guesses()[*index]);
+                let text = guesser.write_lemmas(&Vec::from_iter(guesses));
+                let proves_enough = |lemmas: &Lemmas| {
+                    best.as_ref().is_none_or(|best| lemmas.claims.len() >= best.claims.len())
+                };
+                if let Some(lemmas) = self.confirm(text, &claims, solver)?.filter(proves_enough) {
+                    progress = outcome.progress;
+                    best = Some(lemmas);
+                }
+            }
+            if is_last || best.as_ref().is_some_and(|best| best.claims.len() == claims.len()) {
+                break;
+            }
         }
-
-        let text = writer.lemmas(&abstraction.predicates, &cubes);
-        let findings = prove(&task(&analyse(&text), &claims)?, solver, &Control::QUIET)?;
-        let is_proved = findings.judgements.iter().all(|it| matches!(it.verdict, Verdict::Proved));
-        Ok(is_proved.then_some((claims, text)))
+        Ok(best)
     }
+
+    /// Searches among the guesses so far. Returns `None` if the theory cannot state them.
+    fn search(
+        &self,
+        guesser: &Guesser<'_>,
+        claims: &[String],
+        work: u64,
+        solver: &mut Solver,
+    ) -> Result<Option<Outcome>, ProveError> {
+        let guesses = guesser.guesses();
+        let literals = guesses.iter().flat_map(|guess| &guess.literals);
+        let predicates: BTreeSet<&Predicate> = literals.map(|it| &it.predicate).collect();
+        let predicates: Vec<Predicate> = predicates.into_iter().cloned().collect();
+        let Some((stated, kept)) = guesser.state_predicates(&predicates) else { return Ok(None) };
+        let predicates: Vec<&Predicate> = kept.iter().map(|index| &predicates[*index]).collect();
+        let Ok(problem) = Problem::new(&task(&stated, &[])?) else { return Ok(None) };
+        let abstraction =
+            Abstraction::new(&problem, &predicates, guesses, claims, self.proved, solver)?;
+        let Some(abstraction) = abstraction else { return Ok(None) };
+        let mut session = Session::open(solver, &abstraction.background)?;
+        let outcome = Search::new(&abstraction, &mut session, work).run()?;
+        session.close()?;
+        Ok(Some(outcome))
+    }
+
+    /// Gives a text to the ordinary prover, whose own guesses may prove further `claims`. Returns
+    /// `None` unless it proves all lemmas.
+    fn confirm(
+        &self,
+        text: String,
+        claims: &[String],
+        solver: &mut Solver,
+    ) -> Result<Option<Lemmas>, ProveError> {
+        let analysis = (self.analyse)(&text);
+        if !analysis.is_sound() {
+            return Ok(None);
+        }
+        let findings = prove(&task(&analysis, claims)?, solver, &Control::QUIET)?;
+        let mut proved = Vec::new();
+        for Judgement { name, is_lemma, verdict, .. } in findings.judgements {
+            let is_proved = matches!(verdict, Verdict::Proved);
+            if claims.contains(&name) {
+                proved.extend(is_proved.then_some(name));
+            } else if is_lemma && !is_proved {
+                return Ok(None);
+            }
+        }
+        Ok(Some(Lemmas { text, claims: proved }))
+    }
+}
+
+/// Returns the classes whose past values some claims read.
+fn observed_classes<'p>(problem: &'p Problem, claims: &[String]) -> Vec<&'p Expr> {
+    let conjectures = problem.conjectures.iter().filter(|it| claims.contains(&it.name));
+    let mut indices = BTreeSet::new();
+    for claim in conjectures.filter_map(|conjecture| conjecture.claim.as_ref().ok()) {
+        for atom in claim.matrix().atoms() {
+            if let Atom::Observes { class, .. } = atom {
+                indices.insert(*class);
+            }
+        }
+    }
+    let classes = indices.into_iter().map(|index| &problem.translation.classes[index]);
+    classes.filter(|class| class.has_history).map(|class| &class.expr).collect()
 }
 
 /// The task for a specification with a proof.
@@ -177,46 +231,4 @@ fn claims(conjectures: &[Conjecture], selected: &[String]) -> Result<Vec<String>
         .filter(is_selected)
         .filter(|conjecture| conjecture.claim.is_ok() && !conjecture.is_refinement());
     Ok(stated.map(|conjecture| conjecture.name.clone()).collect())
-}
-
-/// The result of the searches for some claims.
-struct Learned {
-    /// The names of the claims that follow from the lemmas.
-    claims: Vec<String>,
-    /// The cubes of the lemmas.
-    cubes: Vec<Cube>,
-    /// Whether the work limit was reached.
-    has_run_out: bool,
-}
-
-/// Searches for the lemmas of all claims. A search either succeeds soon, or wastes its work on
-/// wrong guesses. So after half of the work it restarts with another seed of the solver (Gomes,
-/// Selman and Kautz 1998).
-fn search(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
-    let first = search_once(abstraction, work / 2, solver)?;
-    if !first.has_run_out || first.claims.len() == abstraction.claims.len() {
-        return Ok(first);
-    }
-    solver.seed += 1;
-    let second = search_once(abstraction, work / 2, solver);
-    solver.seed -= 1;
-    second.map(|second| if second.claims.len() > first.claims.len() { second } else { first })
-}
-
-/// Searches for the lemmas of one claim after the other.
-fn search_once(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
-    let samples = simulation::simulate(abstraction, work / 2, solver)?;
-    let mut session = Session::open(solver, &abstraction.background, false)?;
-    let mut search = Search::new(abstraction, &mut session, samples, work);
-    let mut established = Vec::new();
-    for claim in 0..abstraction.claims.len() {
-        if search.establish(claim)? {
-            established.push(claim);
-        }
-    }
-    let has_run_out = !search.has_work_left();
-    let claims = established.iter().map(|claim| abstraction.claims[*claim].name.clone()).collect();
-    let cubes = search.minimised(&established)?;
-    session.close()?;
-    Ok(Learned { claims, cubes, has_run_out })
 }

@@ -115,6 +115,6 @@ pub use evc_solver::{
     Assumption, Cache, Change, Control, Counterexample, FAIR_DELIVERY, Findings, Judgement,
     NO_FAULTS, OTHER_LEMMAS, Program, Progress, ProveError, Refusal, Row, Solver, Task, Verdict,
 };
-pub use learn::{complete, learn};
+pub use learn::{Lemmas, complete, learn};
 pub use proof::prove;
 pub use same::{Aspect, Mismatch, Occasion, Sameness, same, same_as_proved, same_by_method};

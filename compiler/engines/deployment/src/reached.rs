@@ -3,6 +3,7 @@
 //! A run reaches a handler if one of its messages or actions occurs at a node that has the handler.
 
 use evc_reference::Reference;
+use evc_reference::handlers::PlacedHandler;
 use evc_runtime::{Header, Loc};
 use serde::{Deserialize, Serialize};
 
@@ -117,9 +118,9 @@ impl Counter {
         let nodes: Vec<Loc> = deployment.config.internal().collect();
         let mut handlers: Vec<HandlerCount> = Vec::new();
         let mut triggers = Vec::new();
-        for found in reference.handlers(&nodes) {
+        for PlacedHandler { handler: found, include, .. } in reference.placed_handlers(&nodes) {
             // Handlers with the same name count as one, because a report cannot tell them apart.
-            let include = found.include.map(|id| format!("{}_", reference.hir()[id].name));
+            let include = include.map(|id| format!("{}_", reference.hir()[id].name));
             let process = include.unwrap_or_default() + &found.process;
             let count = HandlerCount { process, on: found.class, reached: 0 };
             let known = handlers.iter().position(|other| other.has_name_of(&count));
@@ -156,7 +157,7 @@ impl Counter {
                 awaited.iter().find(|it| it.node == node && it.header == *header)
             {
                 let handler = found.handler;
-                reached.handlers[handler].reached += 1;
+                reached.handlers.get_mut(handler).expect("a trigger has a handler").reached += 1;
                 awaited.retain(|trigger| trigger.handler != handler);
             }
             if awaited.is_empty() {

@@ -15,8 +15,6 @@ use crate::heard::parts_at;
 pub struct Handler {
     /// The name of the process.
     pub process: String,
-    /// The include that declares the process, if it is not the specification itself.
-    pub include: Option<IncludeId>,
     /// `X`, as evml text.
     pub class: String,
     /// The messages at whose events `X` can have a value.
@@ -25,11 +23,23 @@ pub struct Handler {
     pub nodes: Vec<Loc>,
 }
 
+/// A handler with its origin in the text.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct PlacedHandler {
+    /// The handler.
+    pub handler: Handler,
+    /// The place of its class.
+    pub span: Span,
+    /// The include that declares its process, if that is not the specification itself.
+    pub include: Option<IncludeId>,
+}
+
 impl Reference {
     /// The handlers that only certain messages make run, of the processes that some of these nodes
     /// have. There are none if a class of a node faults, or makes up events for another class.
     pub fn handlers(&self, nodes: &[Loc]) -> Vec<Handler> {
-        self.placed_handlers(nodes).into_iter().map(|(_, handler)| handler).collect()
+        self.placed_handlers(nodes).into_iter().map(|placed| placed.handler).collect()
     }
 
     /// The place of the first handler of a node for a header. If the form of the text does not show
@@ -38,8 +48,8 @@ impl Reference {
         let hir = self.hir();
         let Some(id) = self.message_with(header) else { return Some(hir.main.as_ref()?.span) };
         let mut handlers = self.placed_handlers(&[node]).into_iter();
-        let handler = handlers.find(|(_, handler)| handler.messages.contains(&id));
-        Some(handler.map_or(hir[id].span, |(span, _)| span))
+        let handler = handlers.find(|placed| placed.handler.messages.contains(&id));
+        Some(handler.map_or(hir[id].span, |placed| placed.span))
     }
 
     /// The place of the first `enable` of an action.
@@ -52,7 +62,8 @@ impl Reference {
         self.headers().iter().position(|other| other == header).map(|at| MessageId(at as u32))
     }
 
-    fn placed_handlers(&self, nodes: &[Loc]) -> Vec<(Span, Handler)> {
+    /// The same as [`Self::handlers`], each with its origin.
+    pub fn placed_handlers(&self, nodes: &[Loc]) -> Vec<PlacedHandler> {
         let hir = self.hir();
         let parts: Option<Vec<_>> = nodes.iter().map(|loc| parts_at(self, *loc)).collect();
         let Some(parts) = parts else { return Vec::new() };
@@ -71,17 +82,13 @@ impl Reference {
                 let process = def.declared_name().to_owned();
                 let class_text = self.program.sources.quote(class.span);
                 let text = class_text.split_whitespace().collect::<Vec<_>>().join(" ");
-                let handler = Handler {
-                    process,
-                    include: def.include,
-                    class: text,
-                    messages,
-                    nodes: own.clone(),
-                };
-                found.insert((class.span, handler.messages.clone()), handler);
+                let handler = Handler { process, class: text, messages, nodes: own.clone() };
+                let key = (class.span, handler.messages.clone());
+                found
+                    .insert(key, PlacedHandler { handler, span: class.span, include: def.include });
             }
         }
-        found.into_iter().map(|((span, _), handler)| (span, handler)).collect()
+        found.into_values().collect()
     }
 }
 

@@ -72,8 +72,8 @@ fn reserve_in_includes(tokens: &mut [Spanned<'_>]) {
     }
 }
 
-/// Marks each `condition` that begins a property. One after `and` continues a `progress`, so it must
-/// not end a declaration.
+/// Marks each `condition` that begins a property. One after `and` continues a `progress`, so it
+/// must not end a declaration.
 fn reserve_conditions(tokens: &mut [Spanned<'_>]) {
     let mut previous = Token::Comment;
     for (_, token, _) in tokens.iter_mut().filter(|(_, token, _)| *token != Token::Comment) {

@@ -1,120 +1,88 @@
-//! The transition system of a specification, with the terms of its predicates in each state.
+//! The transition system of a specification, with its claims and the guesses as formulas.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
-use std::ops::Range;
+use std::slice::from_ref;
 
+use evc_guess::{Guess, Literal, Predicate};
 use evc_ir::Ty;
 use evc_solver::Solver;
 
-use super::cube::{Cube, Literal};
-use super::predicates::{Kind, Predicate};
 use crate::candidates::{Candidate, CandidateGenerator};
 use crate::claim::Claim;
+use crate::context::Count;
 use crate::induction::Induction;
 use crate::method::selection::SELECTION;
 use crate::problem::{Conjecture, Problem};
 use crate::proof::{assumptions, check_states};
-use crate::state::When;
 use crate::symbols::{AxiomGroup, Declared};
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
-use crate::value::parts;
 
-/// A value for the initial state, the pre-state and each post-state.
-#[derive(Clone)]
-pub(super) struct PerState<T> {
-    pub(super) start: T,
-    pub(super) before: T,
-    /// The value after each step.
-    pub(super) after: Vec<T>,
+/// A formula about some variables, for the initial state, the pre-state and each post-state.
+pub(super) struct Formula {
+    pub(super) variables: Vec<Variable>,
+    pub(super) start: Term,
+    pub(super) before: Term,
+    /// The formula after each step.
+    pub(super) after: Vec<Term>,
+    /// For each step, a true formula that gives the solver the sizes of sets after that step.
+    pub(super) hints: Vec<Term>,
+    /// Whether it depends on the size of a set. For a guess, only its premises count.
+    pub(super) counts: bool,
 }
 
-impl<T> PerState<T> {
-    pub(super) fn at(&self, when: When) -> &T {
-        match when {
-            When::Start => &self.start,
-            When::Before => &self.before,
-            When::After(step) => &self.after[step],
-        }
-    }
+/// A claim or a guess: a formula is true for all values of its variables.
+pub(super) struct Statement {
+    pub(super) formula: Formula,
+    pub(super) origin: Origin,
 }
 
-/// A term for which a diagram has a variable.
-#[derive(Clone)]
-pub(super) struct Element {
-    pub(super) ty: Ty,
-    pub(super) term: Term,
+/// The source of a statement.
+pub(super) enum Origin {
+    /// It is a claim.
+    Claim,
+    /// It is the guess with an index and a size.
+    Guess { index: usize, size: usize },
 }
 
-/// A step.
+/// A step of the system.
 pub(super) struct Transition {
-    /// The index of its message; `None` for the boot message.
-    message: Option<usize>,
-    /// Whether the step can happen although no process has sent its message.
-    pub(super) is_spontaneous: bool,
     /// The condition under which it can happen.
     pub(super) guard: Term,
     /// The facts about its event.
     pub(super) event: Term,
-    /// Its location, and then the parts of its message.
-    pub(super) elements: Vec<Element>,
+    /// The location of its event.
+    pub(super) location: Term,
 }
 
-impl Transition {
-    /// Whether `kind` is that of the `was-sent` predicates for the step's message.
-    pub(super) fn receives(&self, kind: &Kind) -> bool {
-        matches!(kind, Kind::Sent(message) if self.message == Some(*message))
-    }
-}
-
-/// A claim of the specification.
-pub(super) struct NamedTarget {
-    pub(super) name: String,
-    /// Its negation.
-    pub(super) target: Target,
-}
-
-/// A set of states that a search tries to exclude: a cube, or the negation of a claim.
-#[derive(Clone)]
-pub(super) struct Target {
-    pub(super) constants: Vec<Variable>,
-    /// The variables of a cube by their indices, or the values and locations in a claim.
-    pub(super) elements: Vec<Element>,
-    /// The formula about the constants.
-    pub(super) formula: PerState<Term>,
-    /// The cube, if it is one.
-    pub(super) cube: Option<Cube>,
-}
-
-/// The predicate abstraction of a specification: the input of a search.
+/// The input of a search.
 pub(super) struct Abstraction {
     /// The commands that declare the symbols, and assert the known invariants of the pre-state.
     pub(super) background: String,
+    /// The axioms about the sizes of sets, if a formula has such sizes.
+    pub(super) axioms_of_sizes: Option<Term>,
     /// The assumptions at the start.
     pub(super) assumed_at_start: Term,
     pub(super) transitions: Vec<Transition>,
-    /// The predicates, without those that mean the same as another.
-    pub(super) predicates: Vec<Predicate>,
-    /// The parameters of each predicate.
-    pub(super) params: Vec<Vec<Variable>>,
-    /// The symbols of each predicate.
-    symbols: Vec<PerState<String>>,
-    pub(super) claims: Vec<NamedTarget>,
+    /// The symbol of [`mention_successors`].
+    pub(super) mention_successors: Term,
+    /// The claims, and then the guesses that the theory can state, the smallest first.
+    pub(super) statements: Vec<Statement>,
 }
 
 impl Abstraction {
-    /// The abstraction for the `claims` of a problem. The last lemmas of the problem state the
-    /// `predicates`, and the `proved` claims are assumed. Returns `None` if a predicate applies
+    /// Returns the abstraction for the `claims` of a problem. The last lemmas of the problem state
+    /// the `predicates`, and the `proved` claims are assumed. Returns `None` if a predicate applies
     /// `value-at` to a class that is not a state.
     pub(super) fn new(
         problem: &Problem,
-        predicates: &[Predicate],
+        predicates: &[&Predicate],
+        guesses: &[Guess],
         claims: &[String],
         proved: &[String],
         solver: &mut Solver,
     ) -> io::Result<Option<Self>> {
-        let Problem { system, conjectures, .. } = problem;
         let lowered = problem.lowered();
         let theory = &mut problem.theory();
         let (transitions, _) = &problem.transitions(theory);
@@ -126,204 +94,171 @@ impl Abstraction {
         generator.states();
         generator.locations();
         generator.receipts();
-        let guesses = &std::mem::take(&mut generator.made);
+        let usual = &std::mem::take(&mut generator.made);
 
-        let mut this = Self {
-            background: String::new(),
-            assumed_at_start: assumptions.start.clone(),
-            transitions: Vec::new(),
-            predicates: Vec::new(),
-            params: Vec::new(),
-            symbols: Vec::new(),
-            claims: Vec::new(),
+        let symbols = define_predicates(problem, predicates, &mut generator);
+        let mut named = |names: &[String]| -> Vec<Statement> {
+            let named = problem.conjectures.iter().filter(|it| names.contains(&it.name));
+            let statement = |Conjecture { claim, .. }: &Conjecture| {
+                let formula = encode(&mut generator, claim.as_ref().ok()?);
+                Some(Statement { formula, origin: Origin::Claim })
+            };
+            named.filter_map(statement).collect()
         };
-        let lemmas: Vec<&Conjecture> =
-            conjectures.iter().filter(|conjecture| conjecture.is_lemma).collect();
-        for (conjecture, predicate) in
-            lemmas[lemmas.len() - predicates.len()..].iter().zip(predicates)
-        {
-            // A predicate that the theory cannot state is left out. At worst, the search then fails
-            // sooner.
-            if let Ok(claim) = &conjecture.claim {
-                // The variables of a claim are numbered in the order of the text.
-                let mut claim = claim.unconditional();
-                claim.variables.sort();
-                let candidate = stated(&mut generator, &claim);
-                this.add_predicate(generator.theory, predicate, candidate);
-            }
-        }
-        for conjecture in conjectures.iter().filter(|conjecture| claims.contains(&conjecture.name))
-        {
-            if let Ok(claim) = &conjecture.claim {
-                let target = this.negation(&mut generator, claim);
-                this.claims.push(NamedTarget { name: conjecture.name.clone(), target });
-            }
-        }
-        let proved = conjectures.iter().filter(|conjecture| proved.contains(&conjecture.name));
-        let proved = proved.filter_map(|conjecture| conjecture.claim.as_ref().ok());
-        let proved: Vec<Candidate> = proved.map(|claim| stated(&mut generator, claim)).collect();
-        for (step, assumed) in transitions.steps.iter().zip(&assumptions.after) {
-            let mut elements = this.elements(theory, &Ty::Loc, &step.loc);
-            if let Some((id, body)) = step.message.zip(step.body.as_ref()) {
-                elements.extend(this.elements(theory, &system[id].ty, body));
-            }
-            this.transitions.push(Transition {
-                message: step.message.map(|id| id.index()),
-                is_spontaneous: step.message.is_none_or(|id| theory.is_spontaneous(id)),
-                guard: step.guard.and(assumed),
-                event: step.event.clone(),
-                elements,
-            });
-        }
+        let proved = named(proved);
+        let mut statements = named(claims);
+        let steps = transitions.steps.iter().zip(&assumptions.after);
+        let steps = steps.map(|(step, assumed)| Transition {
+            guard: step.guard.and(assumed),
+            event: step.event.clone(),
+            location: step.loc.clone(),
+        });
+        let steps: Vec<Transition> = steps.collect();
 
-        let mut induction = Induction::new(theory, transitions, assumptions, guesses, solver);
-        induction.extend(&(0..guesses.len()).collect(), &|_| &SELECTION, false)?;
-        let known = induction.invariants.iter().map(|number| &guesses[*number]).chain(&proved);
-        let known = known.map(|guess| Term::forall(&guess.variables, &guess.before));
+        let mention_successors = mention_successors(generator.theory);
+
+        // The background declares the symbols of these terms.
+        let mut terms = vec![assumptions.start.clone(), mention_successors.clone()];
+        terms.extend(steps.iter().flat_map(|step| [step.guard.clone(), step.event.clone()]));
+        for formula in symbols.values().chain(statements.iter().map(|it| &it.formula)) {
+            terms.extend(
+                [&formula.start, &formula.before].into_iter().chain(&formula.after).cloned(),
+            );
+            terms.extend(formula.hints.iter().cloned());
+            terms.extend(formula.variables.iter().map(|variable| variable.sort.clone()));
+        }
+        let mut induction = Induction::new(theory, transitions, assumptions, usual, solver);
+        induction.extend(&(0..usual.len()).collect(), &|_| &SELECTION, false)?;
+        let known = induction.invariants.iter().map(|number| &usual[*number]);
+        let known = known.map(|invariant| Term::forall(&invariant.variables, &invariant.before));
+        let known = known.chain(proved.iter().map(|claim| claim.formula.assumed()));
         let known = Term::all(known.chain([assumptions.before.clone()]));
-        let terms = this.terms();
-        let sizes = theory
-            .context
-            .symbols
-            .optional_axioms_in(AxiomGroup::Sizes, terms.iter().chain([&known]));
-        let known = known.and(&Term::all(sizes));
-        let commands =
-            theory.context.symbols.commands(terms.iter().chain([&known]), &mut Declared::default());
-        this.background = format!("{commands}(assert {known})\n");
-        Ok(Some(this))
-    }
-
-    fn add_predicate(
-        &mut self,
-        theory: &mut Theory<'_>,
-        predicate: &Predicate,
-        candidate: Candidate,
-    ) {
-        let Candidate { variables, start, before, after, .. } = candidate;
-        let mut define = |term| theory.context.define("predicate", &variables, &Ty::Bool, term);
-        let symbols = PerState {
-            start: define(&start),
-            before: define(&before),
-            after: after.iter().map(define).collect(),
-        };
-        if self.symbols.iter().all(|known| known.before != symbols.before) {
-            self.predicates.push(predicate.clone());
-            self.params.push(variables);
-            self.symbols.push(symbols);
+        terms.push(known.clone());
+        let declared = &theory.context.symbols;
+        let mut axioms = Vec::new();
+        for group in [AxiomGroup::Sizes, AxiomGroup::Subsets] {
+            axioms.extend(declared.optional_axioms_in(group, terms.iter().chain(&axioms)));
         }
-    }
+        let commands = declared.commands(terms.iter().chain(&axioms), &mut Declared::default());
 
-    /// The parts of a value that can be arguments of predicates.
-    fn elements(&self, theory: &mut Theory<'_>, ty: &Ty, whole: &Term) -> Vec<Element> {
-        let types: BTreeSet<&Ty> = self.params.iter().flatten().map(|param| &param.ty).collect();
-        let mut found = Vec::new();
-        for wanted in types {
-            let parts = parts(&mut theory.context, ty, whole, wanted).into_iter();
-            found.extend(parts.map(|part| Element { ty: wanted.clone(), term: part.term }));
+        let mut guesses: Vec<(usize, &Guess)> = guesses.iter().enumerate().collect();
+        guesses.sort_by_key(|(_, guess)| guess.size);
+        for (index, guess) in guesses {
+            let origin = Origin::Guess { index, size: guess.size };
+            statements.extend(clause(guess, &symbols).map(|formula| Statement { formula, origin }));
         }
-        found
-    }
-
-    fn negation(&self, generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Target {
-        let Candidate { variables, start, before, after, .. } = stated(generator, claim);
-        let CandidateGenerator { theory, lowered, .. } = generator;
-        let ids = lowered.variables(theory, &claim.variables, &BTreeMap::new());
-        let mut elements = Vec::new();
-        for ((id, _), variable) in ids.iter().zip(&variables) {
-            if lowered.translation.locations.contains_key(id) {
-                let location = theory.location(&variable.name);
-                elements.extend(self.elements(theory, &Ty::Loc, &location));
-            } else {
-                elements.extend(self.elements(theory, &variable.ty, &variable.name));
-            }
-        }
-        let formula = PerState {
-            start: start.not(),
-            before: before.not(),
-            after: after.iter().map(Term::not).collect(),
-        };
-        Target { constants: variables, elements, formula, cube: None }
-    }
-
-    /// Terms that together depend on all symbols that the queries of a search need.
-    fn terms(&self) -> Vec<Term> {
-        let mut terms = vec![self.assumed_at_start.clone()];
-        for PerState { start, before, after } in &self.symbols {
-            terms.extend([start, before].into_iter().chain(after).map(Term::new));
-        }
-        for Transition { guard, event, elements, .. } in &self.transitions {
-            terms.extend([guard.clone(), event.clone()]);
-            terms.extend(elements.iter().map(|element| element.term.clone()));
-        }
-        for Target { constants, elements, formula, .. } in
-            self.claims.iter().map(|claim| &claim.target)
-        {
-            let PerState { start, before, after } = formula;
-            terms.extend([start, before].into_iter().chain(after).cloned());
-            terms.extend(constants.iter().map(|constant| constant.sort.clone()));
-            terms.extend(elements.iter().map(|element| element.term.clone()));
-        }
-        terms
-    }
-
-    /// The term of a literal, with elements for its variables.
-    pub(super) fn term(&self, literal: &Literal, when: When, elements: &[Element]) -> Term {
-        let args = literal.args.iter().map(|arg| &elements[*arg].term);
-        let atom = Term::apply(self.symbols[literal.predicate].at(when), args);
-        if literal.is_positive { atom } else { atom.not() }
-    }
-
-    /// Whether a step may change a predicate.
-    pub(super) fn changes(&self, predicate: usize, step: usize) -> bool {
-        self.symbols[predicate].after[step] != self.symbols[predicate].before
-    }
-
-    /// Whether a step may change some predicate.
-    pub(super) fn changes_any(&self, step: usize) -> bool {
-        (0..self.predicates.len()).any(|predicate| self.changes(predicate, step))
-    }
-
-    /// The atoms of a predicate whose arguments are among the elements in a range.
-    pub(super) fn atoms(
-        &self,
-        predicate: usize,
-        elements: &[Element],
-        range: Range<usize>,
-    ) -> Vec<Literal> {
-        let mut tuples = vec![Vec::new()];
-        for param in &self.params[predicate] {
-            let choices = range.clone().filter(|at| elements[*at].ty == param.ty);
-            let longer =
-                choices.flat_map(|at| tuples.iter().map(move |tuple| [tuple, &[at][..]].concat()));
-            tuples = longer.collect();
-        }
-        tuples.into_iter().map(|args| Literal { predicate, args, is_positive: true }).collect()
-    }
-
-    /// The states in which a normalised cube holds.
-    pub(super) fn target(&self, cube: &Cube) -> Target {
-        let mut constants = BTreeMap::new();
-        for literal in &cube.0 {
-            for (arg, param) in literal.args.iter().zip(&self.params[literal.predicate]) {
-                let make =
-                    || Variable { name: Term::new(format_args!("arg!{arg}")), ..param.clone() };
-                constants.entry(*arg).or_insert_with(make);
-            }
-        }
-        assert!(constants.keys().copied().eq(0..constants.len()), "the cube is normalised");
-        let constants: Vec<Variable> = constants.into_values().collect();
-        let element =
-            |constant: &Variable| Element { ty: constant.ty.clone(), term: constant.name.clone() };
-        let elements: Vec<Element> = constants.iter().map(element).collect();
-        let at = |when| Term::all(cube.0.iter().map(|literal| self.term(literal, when, &elements)));
-        let after = (0..self.transitions.len()).map(When::After).map(at).collect();
-        let formula = PerState { start: at(When::Start), before: at(When::Before), after };
-        Target { constants, elements, formula, cube: Some(cube.clone()) }
+        Ok(Some(Self {
+            background: format!("{commands}(assert {known})\n"),
+            axioms_of_sizes: (!axioms.is_empty()).then(|| Term::all(axioms)),
+            assumed_at_start: assumptions.start.clone(),
+            transitions: steps,
+            mention_successors,
+            statements,
+        }))
     }
 }
 
-/// The candidate for a claim, with all its events in the past.
-fn stated(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Candidate {
+impl Formula {
+    /// Returns the statement that it is true before a step, for all values.
+    pub(super) fn assumed(&self) -> Term {
+        Term::forall(&self.variables, &self.before)
+    }
+}
+
+/// Defines a predicate about a location that constrains nothing, but applies each parameter of the
+/// type `Loc -> Loc` to that location. These terms trigger the facts about the members of a ring.
+fn mention_successors(theory: &mut Theory<'_>) -> Term {
+    let variable = theory.context.variable("loc", &Ty::Loc);
+    let successor = Ty::Function(Ty::Loc.into(), Ty::Loc.into());
+    let params = theory.context.system.params.iter().enumerate();
+    let mut mentions = Vec::new();
+    for (index, _) in params.filter(|(_, param)| param.ty == successor) {
+        let function = theory.scope(&[]).parameter(index, &successor);
+        let apply = theory.context.operation("apply", &[&successor, &Ty::Loc], &Ty::Loc);
+        let next = Term::apply(apply, [&function, &variable.name]);
+        mentions.push(theory.context.keep_relevant(&next.equals(&variable.name)));
+    }
+    Term::new(theory.context.define("successors", &[variable], &Ty::Bool, &Term::all(mentions)))
+}
+
+/// Defines a symbol for each predicate in each state. The formula of a predicate has these symbols
+/// without arguments. A predicate that the theory cannot state is left out.
+fn define_predicates<'p>(
+    problem: &Problem,
+    predicates: &[&'p Predicate],
+    generator: &mut CandidateGenerator<'_, '_>,
+) -> BTreeMap<&'p Predicate, Formula> {
+    let lemmas: Vec<&Conjecture> = problem.conjectures.iter().filter(|it| it.is_lemma).collect();
+    let mut symbols = BTreeMap::new();
+    for (lemma, predicate) in lemmas[lemmas.len() - predicates.len()..].iter().zip(predicates) {
+        let Ok(claim) = &lemma.claim else { continue };
+        // The variables of a claim are numbered in the order of the text.
+        let mut claim = claim.unconditional();
+        claim.variables.sort();
+        let Formula { variables, start, before, after, hints, counts } = encode(generator, &claim);
+        let context = &mut generator.theory.context;
+        let mut define = |term| Term::new(context.define("predicate", &variables, &Ty::Bool, term));
+        let start = define(&start);
+        let before = define(&before);
+        let after = after.iter().map(&mut define).collect();
+        let hints = hints.iter().map(define).collect();
+        symbols.insert(*predicate, Formula { variables, start, before, after, hints, counts });
+    }
+    symbols
+}
+
+/// Returns the formula of a claim, with all its events in the past.
+fn encode(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Formula {
     generator.claim(0, claim);
-    generator.made.pop().expect("the claim itself follows its other views")
+    let Candidate { variables, start, before, after, mut hints, counts_after, counted, .. } =
+        generator.made.pop().expect("the claim itself follows its other views");
+    // If a claim says that some node has a majority, the node of the step is a likely witness.
+    for ((hint, counts), step) in
+        hints.iter_mut().zip(counts_after).zip(&generator.transitions.steps)
+    {
+        for Count { mut params, size } in counts {
+            params.retain(|param| !variables.contains(param));
+            if matches!(&params[..], [only] if only.ty == Ty::Loc) {
+                *hint = hint.and(&Term::int(0).at_most(&size.with(&params, from_ref(&step.loc))));
+            }
+        }
+    }
+    let counts = counted.is_some();
+    Formula { variables, start, before, after, hints, counts }
+}
+
+/// Returns the formula of a guess, unless one of its predicates has no symbols.
+fn clause(guess: &Guess, symbols: &BTreeMap<&Predicate, Formula>) -> Option<Formula> {
+    let defined =
+        guess.literals.iter().map(|literal| Some((literal, symbols.get(&literal.predicate)?)));
+    let defined: Vec<_> = defined.collect::<Option<_>>()?;
+    let mut variables = BTreeMap::new();
+    for (literal, symbols) in &defined {
+        for (argument, parameter) in literal.arguments.iter().zip(&symbols.variables) {
+            let name = Term::new(format_args!("arg!{argument}"));
+            variables.insert(*argument, Variable { name, ..parameter.clone() });
+        }
+    }
+    let atom = |literal: &Literal, symbol: &Term| {
+        Term::apply(symbol, literal.arguments.iter().map(|argument| &variables[argument].name))
+    };
+    let in_state = |symbol_of: &dyn Fn(&Formula) -> &Term| {
+        let literals = defined.iter().map(|(literal, symbols)| {
+            let atom = atom(literal, symbol_of(symbols));
+            if literal.is_positive { atom } else { atom.not() }
+        });
+        Term::all(literals).not()
+    };
+    let start = in_state(&|symbols| &symbols.start);
+    let before = in_state(&|symbols| &symbols.before);
+    let steps = 0..defined.first()?.1.after.len();
+    let after = steps.clone().map(|step| in_state(&|symbols| &symbols.after[step])).collect();
+    let counting = defined.iter().filter(|(_, symbols)| symbols.counts);
+    let hint = |step: usize| {
+        Term::all(counting.clone().map(|(literal, symbols)| atom(literal, &symbols.hints[step])))
+    };
+    let hints = steps.map(hint).collect();
+    let counts = counting.clone().any(|(literal, _)| literal.is_positive);
+    let variables = variables.into_values().collect();
+    Some(Formula { variables, start, before, after, hints, counts })
 }

@@ -1,139 +1,121 @@
 //! An incremental session with z3, which keeps the theory between queries and counts the work.
 //!
-//! The solver instantiates quantifiers only by E-matching. So `unsat` is certain, but a model may
-//! violate a quantified fact.
+//! The solver tries only some instances of quantifiers. So `unsat` is certain, but another answer
+//! says little.
 
 use std::collections::BTreeSet;
 use std::io;
 
-use evc_solver::{SExpr, Satisfiability, Solver};
+use evc_solver::{Satisfiability, Solver};
 
-use crate::term::Term;
+use super::abstraction::Formula;
+use crate::term::{Term, Variable, binders};
 
 /// The maximum work for one query, in the units of z3.
 const QUERY_WORK_MAX: u64 = 2_000_000;
 
+/// The same with model-based instantiation, which rarely ends by itself.
+const MBQI_WORK_MAX: u64 = 100_000;
+
 /// The work that a query costs besides that which z3 counts.
 const QUERY_WORK: u64 = 5_000;
 
+/// The weight of a premise. z3 makes an instance only if the weight and the depth of its terms
+/// together stay within the thresholds below, so chains of instances end early.
+const WEIGHT: u32 = 4;
+
+/// The options of a session. They include those that other queries change, because `(reset)` keeps
+/// options. With extensionality, z3 would invent a key at which two different maps differ, and
+/// instantiate all premises with each such key. `unsat` stays sound without it.
 const OPTIONS: &str = "(reset)\n(set-option :produce-unsat-cores true)\n\
-    (set-option :produce-models true)\n(set-option :smt.auto_config false)\n\
-    (set-option :smt.mbqi false)\n";
+    (set-option :smt.auto_config false)\n(set-option :smt.macro_finder false)\n\
+    (set-option :smt.case_split 1)\n(set-option :smt.delay_units false)\n\
+    (set-option :smt.qi.eager_threshold 10)\n(set-option :smt.qi.lazy_threshold 10)\n\
+    (set-option :pi.max_multi_patterns 0)\n(set-option :smt.array.extensional false)\n";
 
-/// The command that turns off the extensionality of arrays. With it on, z3 invents a key at which
-/// two different maps differ, and instantiates all lemmas with each such key. `unsat` stays sound
-/// without extensionality.
-const WITHOUT_EXTENSIONALITY: &str = "(set-option :smt.array.extensional false)\n";
-
-/// The command that turns extensionality on again. `(reset)` does not do that.
-const WITH_EXTENSIONALITY: &str = "(set-option :smt.array.extensional true)\n";
-
-/// The answer to a query.
-pub(super) enum Answer {
-    /// The query is unsatisfiable. The core has the activation literals with these numbers.
-    Unsat(BTreeSet<usize>),
-    /// The truth values of the requested terms in a model.
-    Model(Vec<bool>),
-    /// The solver has reached its limit.
-    Unknown,
-}
+/// The commands that end a session. They restore the options that other queries do not set.
+const END: &str = "(reset)\n(set-option :smt.qi.lazy_threshold 20)\n\
+    (set-option :smt.array.extensional true)\n";
 
 /// A solver with a theory loaded.
 pub(super) struct Session<'s> {
     solver: &'s mut Solver,
     /// The work that z3 had counted after its last answer.
     counted: u64,
+    /// The numbers of the premises that it has been given.
+    declared: BTreeSet<usize>,
     /// The work of the queries so far.
     pub(super) work: u64,
 }
 
 impl<'s> Session<'s> {
     /// Resets the solver, and sends it the commands of a theory.
-    pub(super) fn open(
-        solver: &'s mut Solver,
-        theory: &str,
-        is_extensional: bool,
-    ) -> io::Result<Self> {
-        let maps = if is_extensional { WITH_EXTENSIONALITY } else { WITHOUT_EXTENSIONALITY };
+    pub(super) fn open(solver: &'s mut Solver, theory: &str) -> io::Result<Self> {
         let seed = format!("(set-option :smt.random_seed {})\n", solver.seed);
         let commands =
-            format!("{OPTIONS}{seed}{maps}(set-logic ALL)\n(push 1)\n{theory}(get-info :rlimit)\n");
+            format!("{OPTIONS}{seed}(set-logic ALL)\n(push 1)\n{theory}(get-info :rlimit)\n");
         let counted = solver.exchange(&commands)?.work()?;
-        Ok(Self { solver, counted, work: 0 })
+        Ok(Self { solver, counted, declared: BTreeSet::new(), work: 0 })
     }
 
     /// Resets the solver for queries outside of a session.
-    pub(super) fn close(mut self) -> io::Result<()> {
-        self.tell(&format!("(reset)\n{WITH_EXTENSIONALITY}"))
+    pub(super) fn close(self) -> io::Result<()> {
+        self.solver.exchange(END)?.nothing()
     }
 
-    /// Sends commands without an answer.
-    pub(super) fn tell(&mut self, commands: &str) -> io::Result<()> {
-        self.solver.exchange(commands)?.nothing()
-    }
-
-    /// Checks the assertions in `commands`, assuming the activation literals with the given
-    /// numbers. The solver forgets the commands afterwards.
-    pub(super) fn ask(
+    /// Adds formulas about the pre-state, each of which holds only in the queries that assume its
+    /// number. A number that is known already is skipped.
+    pub(super) fn add_premises<'f>(
         &mut self,
-        commands: &str,
-        activations: &BTreeSet<usize>,
-        requested: &[Term],
-    ) -> io::Result<Answer> {
-        let mut text = format!("(push 1)\n{commands}");
-        let mut names = String::new();
-        // Naming a term makes it available to triggers, and gives it a value even if it has a
-        // quantifier.
-        for (at, term) in requested.iter().enumerate() {
-            text += &format!("(declare-const shown{at} Bool)(assert (= shown{at} {term}))\n");
-            names += &format!(" shown{at}");
-        }
-        let assumed: String = activations.iter().map(|number| format!(" switch{number}")).collect();
-        text += &format!(
-            "(set-option :rlimit {QUERY_WORK_MAX})\n(check-sat-assuming ({assumed}))\n\
-             (set-option :rlimit 0)\n(get-info :rlimit)\n"
+        premises: impl Iterator<Item = (usize, &'f Formula)>,
+    ) -> io::Result<()> {
+        let guarded = |(number, Formula { variables, before, .. }): (usize, &Formula)| {
+            let formula = if variables.is_empty() {
+                before.to_string()
+            } else {
+                format!("(forall {} (! {before} :weight {WEIGHT}))", binders(variables))
+            };
+            format!("(declare-const switch{number} Bool)(assert (=> switch{number} {formula}))\n")
+        };
+        let commands: String =
+            premises.filter(|(number, _)| self.declared.insert(*number)).map(guarded).collect();
+        if commands.is_empty() { Ok(()) } else { self.solver.exchange(&commands)?.nothing() }
+    }
+
+    /// Tries to show that a formula contradicts the premises with some numbers, and returns the
+    /// numbers in the unsat core. The solver forgets the `constants` afterwards.
+    pub(super) fn refute(
+        &mut self,
+        constants: &[Variable],
+        formula: &Term,
+        premises: &BTreeSet<usize>,
+        uses_mbqi: bool,
+    ) -> io::Result<Option<BTreeSet<usize>>> {
+        let assumed: String = premises.iter().map(|number| format!(" switch{number}")).collect();
+        // z3 would give a free switch the value that it had in the last query, and then instantiate
+        // that premise in vain.
+        let others = self.declared.difference(premises);
+        let denied: String =
+            others.map(|number| format!("(assert (not switch{number}))")).collect();
+        let limit = if uses_mbqi { MBQI_WORK_MAX } else { QUERY_WORK_MAX };
+        let declare =
+            |Variable { name, sort, .. }: &Variable| format!("(declare-const {name} {sort})\n");
+        let declarations: String = constants.iter().map(declare).collect();
+        let query = format!(
+            "(push 1)\n{denied}{declarations}(assert {formula})\n\
+             (set-option :smt.mbqi {uses_mbqi})\n(set-option :rlimit {limit})\n\
+             (check-sat-assuming ({assumed}))\n(set-option :rlimit 0)\n(get-info :rlimit)\n"
         );
-        let [result, work] = self.solver.solve(&text, QUERY_WORK_MAX)?.split();
+        let [result, work] = self.solver.solve(&query, limit)?.split();
         let result = result.satisfiability()?;
         let spent = work.work()?.checked_sub(self.counted);
         let spent = spent.ok_or_else(|| work.unexpected("a count that grows"))?;
         self.counted += spent;
         self.work += spent + QUERY_WORK;
-        if result == Satisfiability::Unsat {
-            let reply = self.solver.exchange("(get-unsat-core)\n(pop 1)\n")?;
-            return Ok(Answer::Unsat(
-                reply.core("switch", |number| activations.contains(&number))?,
-            ));
+        if result != Satisfiability::Unsat {
+            return self.solver.exchange("(pop 1)\n")?.nothing().map(|()| None);
         }
-        if requested.is_empty() {
-            return self.tell("(pop 1)\n").map(|()| Answer::Model(Vec::new()));
-        }
-        let reply = self.solver.exchange(&format!("(get-value ({names}))\n(pop 1)\n"))?;
-        // A solver that has reached its limit has no model.
-        if result == Satisfiability::Unknown && reply.is_error() {
-            return Ok(Answer::Unknown);
-        }
-        let mut truths = Vec::new();
-        for value in reply.values(requested.len())? {
-            match value {
-                SExpr::Atom(token) => {
-                    truths.push(token.parse().map_err(|_| reply.unexpected("truth values"))?);
-                }
-                // z3 answers with a formula if it cannot evaluate a quantifier.
-                SExpr::List(_) => return Ok(Answer::Unknown),
-            }
-        }
-        Ok(Answer::Model(truths))
+        let reply = self.solver.exchange("(get-unsat-core)\n(pop 1)\n")?;
+        reply.core("switch", |number| premises.contains(&number)).map(Some)
     }
-}
-
-/// The command that asserts a formula.
-pub(super) fn assertion(formula: &Term) -> String {
-    format!("(assert {formula})\n")
-}
-
-/// The commands that guard a formula by an activation literal. The formula holds only in the
-/// queries that assume the literal's number.
-pub(super) fn activation(number: usize, formula: &Term) -> String {
-    format!("(declare-const switch{number} Bool)(assert (=> switch{number} {formula}))\n")
 }

@@ -32,7 +32,11 @@ fn names(claims: &[&str]) -> Vec<String> {
 }
 
 fn learned(spec: &str, claims: &[&str], solver: &mut Solver) -> Option<String> {
-    learn(&names(claims), &|proof| analyse(spec, proof), solver).expect("the solver works")
+    let lemmas = learn(&names(claims), &|proof| analyse(spec, proof), solver);
+    lemmas
+        .expect("the solver works")
+        .filter(|lemmas| !lemmas.claims.is_empty())
+        .map(|lemmas| lemmas.text)
 }
 
 /// The names of those claims that a proof proves.

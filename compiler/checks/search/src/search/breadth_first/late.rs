@@ -139,8 +139,8 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             late.record_corrected_transactions();
             return ControlFlow::Break(End::Corrected);
         }
-        // The judge also sees the images of a state. If it observes only some of the interchangeable
-        // nodes, then the internal steps of the others change these images.
+        // The judge also sees the images of a state. If it observes only some of the
+        // interchangeable nodes, then the internal steps of the others change these images.
         if self.transactions.is_some()
             && let Some(symmetry) = &self.symmetry
             && !symmetry.orbits.keep_visibility(self.observer.rules())
@@ -193,7 +193,8 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         late.weigh_wrong_drops(drops, present, self.discarded.work);
     }
 
-    /// Begins again in single steps, because transactions cost too much or skip a state that matters.
+    /// Begins again in single steps, because transactions cost too much or skip a state that
+    /// matters.
     pub(super) fn give_up_transactions(&mut self) -> End {
         self.late.as_mut().expect("transactions are a late reduction").give_up_transactions();
         End::Corrected

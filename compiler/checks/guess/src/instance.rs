@@ -1,0 +1,102 @@
+//! Draws values for the parameters of a specification, until they meet its constraints.
+
+use evc_hir::Expr;
+use evc_reference::Reference;
+use evc_runtime::rng::Rng;
+use evc_runtime::{Map, Value};
+use evc_spec::Analysis;
+
+use crate::generator::{Generator, NODE_COUNT, clients, function, node};
+
+/// The number of draws for one instance.
+const ATTEMPTS_MAX: usize = 30;
+
+/// Values for all parameters.
+pub(crate) struct Instance {
+    pub(crate) values: Vec<Value>,
+    /// The evaluator of the probes, with these values.
+    pub(crate) reference: Reference,
+}
+
+/// Draws an instance. `probed` is the specification with its probes.
+pub(crate) fn draw(
+    probed: &Analysis,
+    generators: &[&Generator],
+    rng: &mut Rng,
+) -> Option<Instance> {
+    let hir = &probed.hir;
+    let locations: Vec<_> = (0..NODE_COUNT).map(node).chain(clients()).collect();
+    for _ in 0..ATTEMPTS_MAX {
+        let group = draw_group(rng);
+        let values: Vec<Value> =
+            generators.iter().map(|generator| draw_parameter(generator, &group, rng)).collect();
+        let Ok(reference) = Reference::new(hir, &probed.sources, &values) else { continue };
+        let reference = reference.at(locations.iter().copied());
+        if reference.at_ease(meets_constraints) {
+            return Some(Instance { values, reference });
+        }
+    }
+    None
+}
+
+/// Whether no constraint and no assumption is false. An assumption about events has no value yet.
+fn meets_constraints(reference: &Reference) -> bool {
+    let hir = reference.hir();
+    let is_false = |proposition: &Expr| {
+        let truth = reference.evaluate(proposition, []).ok();
+        truth.and_then(|truth| truth.as_bool()) == Some(false)
+    };
+    let constraints = hir.params.iter().filter_map(|param| param.constraint.as_ref());
+    !constraints.chain(&hir.assumptions).any(is_false)
+}
+
+/// Draws some different nodes in a random order, mostly three.
+fn draw_group(rng: &mut Rng) -> Vec<Value> {
+    let size = [1, 2, 2, 2, 3, 3, 3, 3, 3, 4, 5, 5][rng.below(12) as usize];
+    let mut group = shuffled((0..NODE_COUNT).map(|index| Value::Loc(node(index))).collect(), rng);
+    group.truncate(size);
+    group
+}
+
+fn shuffled(mut values: Vec<Value>, rng: &mut Rng) -> Vec<Value> {
+    for last in (1..values.len()).rev() {
+        values.swap(last, rng.below(last as u64 + 1) as usize);
+    }
+    values
+}
+
+/// Draws the value of a parameter. Most values fit a `group` as constraints usually demand: its
+/// members, different numbers for them, or a ring through them.
+fn draw_parameter(generator: &Generator, group: &[Value], rng: &mut Rng) -> Value {
+    let is_usual = rng.below(4) > 0;
+    let members = if is_usual { group.to_vec() } else { draw_group(rng) };
+    let any = generator.draw(rng.next_u64(), rng);
+    let table = |results: Vec<Value>| {
+        let table: Map<Value, Value> = group.iter().cloned().zip(results).collect();
+        let Value::Function(others) = any.clone() else { panic!("it is a function") };
+        function(move |argument| match table.get(&argument) {
+            Some(result) => result.clone(),
+            None => others.call(argument).expect("a drawn function has no faults"),
+        })
+    };
+    match generator {
+        Generator::Node if is_usual => members[rng.below(members.len() as u64) as usize].clone(),
+        Generator::Bag(element) if matches!(**element, Generator::Node) => Value::bag(members),
+        Generator::List(element) if matches!(**element, Generator::Node) => Value::list(members),
+        Generator::Map(key, value)
+            if matches!((&**key, &**value), (Generator::Node, Generator::Unit)) =>
+        {
+            Value::Map(members.into_iter().map(|member| (member, Value::Unit)).collect())
+        }
+        Generator::Function(result) if is_usual => match **result {
+            Generator::Node => {
+                table(group.iter().cycle().skip(1).take(group.len()).cloned().collect())
+            }
+            Generator::Number { .. } | Generator::Name(_) => {
+                table(shuffled((0..NODE_COUNT as i64).map(Value::Int).collect(), rng))
+            }
+            _ => any,
+        },
+        _ => any,
+    }
+}
