@@ -7,6 +7,7 @@
 mod batches;
 mod bodies;
 mod claims;
+mod classics;
 mod formulas;
 mod handlers;
 mod lemmas;
@@ -27,6 +28,7 @@ mod values;
 pub mod variants;
 
 pub use batches::{Holder, batches};
+pub use classics::{Classic, classic};
 pub use formulas::formulas;
 pub use handlers::{Cost, Handler, Handlers, handlers};
 pub use lemmas::{lemmas, refinement};

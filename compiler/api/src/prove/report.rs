@@ -30,8 +30,11 @@ pub struct Report {
     pub(super) systems: Vec<Compared>,
     /// The lemmas that evc has found. The caller may store them.
     pub learned: Option<Learned>,
-    /// The lemmas that a written proof lacks. They belong at its end.
+    /// The lemmas that a written proof lacks, which belong at its end. Without a written proof,
+    /// they are the lemmas that evc has proved, although no claim follows from them.
     pub guessed: Option<Learned>,
+    /// Whether the verdicts already rest on the guessed lemmas.
+    pub(super) has_used_guesses: bool,
     pub(super) verdicts: Option<Verdicts>,
     /// The search that has found a violation of a claim without a proof.
     pub(super) violation: Option<Case>,
@@ -187,9 +190,12 @@ impl Report {
                 self.verdicts.as_ref().map(|verdicts| text::verdicts(verdicts, style))
             }
             Section::Guessed => self.guessed.as_ref().map(|Learned { path, text }| {
-                format!(
-                    "help: with these lines at the end of `{path}`, evc proves more:\n\n{text}\n"
-                )
+                let help = if self.has_used_guesses {
+                    format!("evc has found these lemmas; save them as `{path}`, and add the others")
+                } else {
+                    format!("with these lines at the end of `{path}`, evc proves more")
+                };
+                format!("help: {help}:\n\n{text}\n")
             }),
             Section::Conclusion => {
                 self.conclusion(style).map(|text| self.left_out().above_last_line(&text, style))
@@ -221,6 +227,7 @@ impl Report {
             systems: Vec::new(),
             learned: None,
             guessed: None,
+            has_used_guesses: false,
             verdicts: None,
             violation: None,
             given_up: None,

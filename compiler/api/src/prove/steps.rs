@@ -271,6 +271,7 @@ impl Prover<'_> {
         }
         if partial.is_some() && report.search().is_none() {
             report.guessed = partial;
+            report.has_used_guesses = true;
             show(report, Section::Guessed)?;
         }
         // The search takes seconds, which a user who works on one claim would not want to wait.

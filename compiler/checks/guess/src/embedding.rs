@@ -4,7 +4,7 @@
 //! frame of that message, where it would otherwise be found again.
 
 use crate::frame::{Atom, Frame, Guard, Term};
-use crate::implied::{Literal, literal, negated};
+use crate::implied::{Literal, literal};
 use crate::symbols::Vocabulary;
 
 /// The greatest number of embeddings of one frame into another.
@@ -14,18 +14,8 @@ const EMBEDDINGS_MAX: usize = 64;
 pub(crate) struct Embedding {
     /// The literals of the target that say that the guards of the source hold.
     guards: Vec<Literal>,
-    /// The image of each atom of the source.
-    images: Vec<Image>,
-}
-
-/// What an atom becomes in the target.
-#[derive(Clone, Copy)]
-enum Image {
-    Literal(Literal),
-    /// It compares a term with itself.
-    Truth(bool),
-    /// The target has no such atom.
-    Missing,
+    /// The term of the target for each variable of the source.
+    variables: Vec<usize>,
 }
 
 /// Returns the embeddings of a frame into another. Those that use the target's guards come first.
@@ -58,49 +48,48 @@ pub(crate) fn embeddings(
         longer.sort_by_key(|(rank, _)| *rank);
         ways = longer.into_iter().take(EMBEDDINGS_MAX).map(|(_, way)| way).collect();
     }
-    let embedding = |(variables, guards): (Vec<usize>, _)| Embedding {
-        guards,
-        images: images(source, target, &variables),
-    };
-    ways.into_iter().map(embedding).collect()
-}
-
-/// Returns the image of each atom of the source, given the terms for its variables.
-fn images(source: &Frame, target: &Frame, variables: &[usize]) -> Vec<Image> {
-    let image_of_term = |term: &Term| match term {
-        Term::Variable(variable) => Some(variables[*variable]),
-        Term::Applied(symbol, arguments) => {
-            let arguments = arguments.iter().map(|argument| variables[*argument]).collect();
-            target.terms.get_index_of(&Term::Applied(*symbol, arguments))
-        }
-    };
-    let terms: Vec<Option<usize>> = source.terms.iter().map(image_of_term).collect();
-    let image_of_atom = |atom: &Atom| {
-        let own: Vec<usize> =
-            atom.terms().into_iter().map(|term| terms[term]).collect::<Option<_>>()?;
-        let image = match atom {
-            Atom::Holds(symbol, _) => Atom::Holds(*symbol, own),
-            _ if own[0] == own[1] => return Some(Image::Truth(matches!(atom, Atom::Equal(..)))),
-            Atom::Less(..) => Atom::Less(own[0], own[1]),
-            Atom::Equal(..) => Atom::equal(own[0], own[1]),
-        };
-        Some(Image::Literal(literal(target.atoms.get_index_of(&image)?, true)))
-    };
-    source.atoms.iter().map(|atom| image_of_atom(atom).unwrap_or(Image::Missing)).collect()
+    ways.into_iter().map(|(variables, guards)| Embedding { guards, variables }).collect()
 }
 
 impl Embedding {
     /// Returns the cube of the target that is empty if a cube of the source is, if there is one.
-    pub(crate) fn apply(&self, cube: &[Literal]) -> Option<Vec<Literal>> {
+    pub(crate) fn apply(
+        &self,
+        cube: &[Literal],
+        source: &Frame,
+        target: &Frame,
+    ) -> Option<Vec<Literal>> {
         let mut image = self.guards.clone();
         for own in cube {
             let is_positive = own % 2 == 0;
-            match self.images[own / 2] {
-                Image::Literal(it) => image.push(if is_positive { it } else { negated(it) }),
-                Image::Truth(truth) if truth == is_positive => {}
-                Image::Truth(_) | Image::Missing => return None,
-            }
+            let atom = &source.atoms[own / 2];
+            let terms = atom.terms().into_iter();
+            let terms = terms.map(|term| self.image_of_term(&source.terms[term], target));
+            let terms: Vec<usize> = terms.collect::<Option<_>>()?;
+            let atom = match atom {
+                Atom::Holds(symbol, _) => Atom::Holds(*symbol, terms),
+                // A term equals itself, and is not less than itself.
+                _ if terms[0] == terms[1] => {
+                    if matches!(atom, Atom::Equal(..)) == is_positive {
+                        continue;
+                    }
+                    return None;
+                }
+                Atom::Less(..) => Atom::Less(terms[0], terms[1]),
+                Atom::Equal(..) => Atom::equal(terms[0], terms[1]),
+            };
+            image.push(literal(target.atoms.get_index_of(&atom)?, is_positive));
         }
         Some(image)
+    }
+
+    fn image_of_term(&self, term: &Term, target: &Frame) -> Option<usize> {
+        match term {
+            Term::Variable(variable) => Some(self.variables[*variable]),
+            Term::Applied(symbol, arguments) => {
+                let arguments = arguments.iter().map(|it| self.variables[*it]).collect();
+                target.terms.get_index_of(&Term::Applied(*symbol, arguments))
+            }
+        }
     }
 }

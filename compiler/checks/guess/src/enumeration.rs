@@ -136,12 +136,12 @@ impl Enumeration {
         for embedding in
             import.embeddings.get_or_insert_with(|| embeddings(&from.frame, to, vocabulary))
         {
-            images.extend(
-                new.iter().filter_map(|it| Some(Found { cube: embedding.apply(&it.cube)?, ..*it })),
-            );
+            images.extend(new.iter().filter_map(|it| {
+                Some(Found { cube: embedding.apply(&it.cube, &from.frame, to)?, ..*it })
+            }));
         }
         let embedding_count = import.embeddings.iter().flatten().count();
-        self.budget.spend(embedding_count * (new.len() + from.frame.atoms.len() / 8), CUBE_COST);
+        self.budget.spend(embedding_count * (new.len() + 1), CUBE_COST);
         for image in images {
             self.frames[target].learn(&image);
         }

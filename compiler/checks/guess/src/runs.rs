@@ -16,8 +16,9 @@ use crate::instance::{self, Instance};
 use crate::probes::Probes;
 use crate::symbols::Vocabulary;
 
-const INSTANCES: usize = 200;
-const RUNS_OF_INSTANCE: usize = 10;
+/// The number of instances. Each has its own copy of the specification, which takes megabytes.
+const INSTANCES: usize = 64;
+const RUNS_OF_INSTANCE: usize = 28;
 
 /// The number of steps with an effect after which a run ends, and the number of all its steps.
 const EFFECTS_MAX: usize = 40;

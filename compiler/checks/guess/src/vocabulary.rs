@@ -46,6 +46,7 @@ pub(crate) fn derive(plain: &Analysis, observed: &[&Expr]) -> Vocabulary {
     for class in observed {
         builder.add_observed_class(class);
     }
+    builder.add_collections_in_messages();
     builder.add_states(&definitions);
     for (id, param) in (0..).map(ParamId).zip(&hir.params) {
         builder.add_parameter(id, param);
@@ -141,6 +142,21 @@ impl Builder<'_> {
         let node = Parameter { sort: NODES, field: None };
         let meaning = |pattern| Meaning::Observed(index, pattern);
         self.add_history(&format!("was-observed {text}"), name, &node, value, &meaning);
+    }
+
+    /// Adds the symbols about the sets and maps that messages carry, such as `set-has $1 $0`.
+    fn add_collections_in_messages(&mut self) {
+        for (sort, typed) in self.types.collections.clone() {
+            self.add_subject(&Subject {
+                text: "$0".to_owned(),
+                name: self.types.sorts[sort].name.clone(),
+                parameters: vec![Parameter { sort, field: None }],
+                access: Access::Argument(0),
+                typed,
+                node: None,
+                nesting: NESTING_MAX - 1,
+            });
+        }
     }
 
     fn value_type(&self, class: &Expr) -> TyId {

@@ -43,7 +43,8 @@ impl<'m, 'a> Model<'m, 'a> {
             Some(fields.map(|(arg, ty)| self.text(arg, ty)).collect::<Vec<_>>())
         };
         Some(match ty {
-            Ty::Bool => head.to_owned(),
+            // A model can leave a quantifier unevaluated.
+            Ty::Bool => ["true", "false"].contains(&head).then(|| head.to_owned())?,
             Ty::Int if head == "-" => format!("~{}", args.first()?.application()?.0),
             Ty::Int => head.to_owned(),
             Ty::Str => format!("{:?}", self.context.texts.get(head.parse::<usize>().ok()?)?),

@@ -5,6 +5,7 @@ mod arguments;
 pub mod campaign;
 mod equations;
 mod histories;
+mod learning;
 mod logs;
 mod proofs;
 mod rankings;

@@ -146,7 +146,7 @@ fn a_guessed_lemma_completes_the_proof() {
     let files = Files::new("guessed lemma", "compiler/cli/tests/unaided/lock_server");
     files.text("prove p.evml", 0);
     let learned = files.read("proof");
-    let (others, _) = learned.rsplit_once("let lemma_").expect("it has lemmas");
+    let (others, _) = learned.rsplit_once("let about_").expect("it has lemmas");
     files.write("proof", others);
     let text = files.text("prove p.evml", 3);
     assert!(text.contains("\n  Sent so far:\n"), "{text}");

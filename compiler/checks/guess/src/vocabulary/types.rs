@@ -42,12 +42,19 @@ pub(super) struct Types<'h> {
     pub(super) sorts: Vec<Sort>,
     /// The index of each sort, by its role and its type.
     indices: BTreeMap<(Role, String), SortId>,
+    /// The sorts whose values are sets or maps.
+    pub(super) collections: BTreeMap<SortId, Typed>,
 }
 
 impl<'h> Types<'h> {
     pub(super) fn new(hir: &'h Hir) -> Self {
-        let mut types =
-            Self { hir, roles: Roles::infer(hir), sorts: Vec::new(), indices: BTreeMap::new() };
+        let mut types = Self {
+            hir,
+            roles: Roles::infer(hir),
+            sorts: Vec::new(),
+            indices: BTreeMap::new(),
+            collections: BTreeMap::new(),
+        };
         let nodes = types.roles.of_owner(Owner::Nodes);
         assert_eq!(types.location_sort(nodes), NODES, "the nodes are the first sort");
         types
@@ -83,7 +90,11 @@ impl<'h> Types<'h> {
             SortKind::Opaque
         };
         let text = if is_integer { "Int".to_owned() } else { self.hir.types.show(ty) };
-        Parameter { sort: self.sort(role, text, kind), field: None }
+        let sort = self.sort(role, text, kind);
+        if matches!(self.hir.library_type(ty), Some((LibraryType::Map, _))) {
+            self.collections.insert(sort, Typed { ty, role });
+        }
+        Parameter { sort, field: None }
     }
 
     /// Returns the written integers of a sort, those near 0 first.
