@@ -118,6 +118,11 @@ impl<'a> Guesser<'a> {
         writer::state_predicates(&self.scope, predicates)
     }
 
+    /// Returns the names that [`Self::write_lemmas`] gives to some guesses.
+    pub fn name_lemmas(&self, guesses: &[&Guess]) -> Vec<String> {
+        writer::name_lemmas(&self.scope, guesses)
+    }
+
     /// Returns the text of a proof with some guesses as its lemmas, in this order.
     pub fn write_lemmas(&self, guesses: &[&Guess]) -> String {
         writer::write_lemmas(&self.scope, guesses)

@@ -28,18 +28,22 @@ pub(crate) fn state_predicates(
     scope.analyse_lines(&Vec::from_iter(predicates.iter().enumerate().map(line)))
 }
 
-/// Writes a proof with one lemma for each guess. Its name says what it is about: `about_epoch`.
-pub(crate) fn write_lemmas(scope: &Scope<'_>, guesses: &[&Guess]) -> String {
-    let mut names: Vec<String> = Vec::new();
-    let mut lemmas = Vec::new();
+/// Returns a name for each guess, which says what it is about: `about_epoch`, `about_epoch_2`.
+pub(crate) fn name_lemmas(scope: &Scope<'_>, guesses: &[&Guess]) -> Vec<String> {
+    let mut names = Vec::new();
     for guess in guesses {
         let subject = guess.subject.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "_");
-        let name = scope.names.unused_besides(&format!("about_{subject}"), &names);
-        lemmas.push(format!(
-            "let {name} : Prop ={} ;;\nguarantee {name}\n",
-            write_statement(scope, guess)
-        ));
-        names.push(name);
+        names.push(scope.names.unused_besides(&format!("about_{subject}"), &names));
+    }
+    names
+}
+
+/// Writes a proof with one lemma for each guess.
+pub(crate) fn write_lemmas(scope: &Scope<'_>, guesses: &[&Guess]) -> String {
+    let mut lemmas = Vec::new();
+    for (guess, name) in guesses.iter().zip(name_lemmas(scope, guesses)) {
+        let statement = write_statement(scope, guess);
+        lemmas.push(format!("let {name} : Prop ={statement} ;;\nguarantee {name}\n"));
     }
     let text = lemmas.join("\n");
     scope.head_for(&text) + &text

@@ -166,6 +166,32 @@ impl<'i, 'a> Induction<'i, 'a> {
         }
     }
 
+    /// Returns the indices of some claims, and of those that their unsat cores lead to.
+    pub(crate) fn claims_used_by(&self, mut claims: BTreeSet<usize>) -> BTreeSet<usize> {
+        let claim_of = |candidate: usize| match self.candidates[candidate].origin {
+            Origin::Claim(claim) | Origin::View(claim) | Origin::Stronger(claim) => Some(claim),
+            _ => None,
+        };
+        let mut used = BTreeSet::new();
+        loop {
+            let known = used.len();
+            let is_required = |candidate: &&usize| {
+                self.candidates[**candidate].is_required
+                    && claim_of(**candidate).is_some_and(|claim| claims.contains(&claim))
+            };
+            used.extend(self.invariants.iter().filter(is_required));
+            for ((candidate, _), Discharged { core, .. }) in &self.discharged {
+                if used.contains(candidate) && core.is_subset(&self.invariants) {
+                    used.extend(core);
+                }
+            }
+            if used.len() == known {
+                return claims;
+            }
+            claims.extend(used.iter().filter_map(|candidate| claim_of(*candidate)));
+        }
+    }
+
     /// The first verification condition of a candidate that cannot be discharged, if there is one.
     fn failed_condition(
         &mut self,

@@ -2,7 +2,7 @@
 //!
 //! `evc_guess` enumerates the short clauses that hold in random runs. A search picks those that
 //! the claims need, and that are inductive together. The result is the text of a proof. Nothing
-//! here is trusted: [`prove`] checks that text like a written one.
+//! here is trusted: [`prove`](crate::prove) checks that text like a written one.
 //!
 //! Reading order: `abstraction` encodes the guesses and the claims; `session` talks to the solver;
 //! `search` finds the lemmas.
@@ -13,7 +13,7 @@ mod session;
 
 use std::collections::BTreeSet;
 
-use evc_guess::{Analyse, Guesser, Predicate};
+use evc_guess::{Analyse, Guess, Guesser, Predicate};
 use evc_hir::Expr;
 use evc_solver::{Control, Judgement, Program, ProveError, Solver, Task, Verdict};
 use evc_spec::Analysis;
@@ -23,7 +23,7 @@ use self::search::{Outcome, Progress, Search};
 use self::session::Session;
 use crate::claim::{self, Atom, Source};
 use crate::problem::{Conjecture, Problem};
-use crate::proof::prove;
+use crate::proof::prove_and_list_used;
 
 /// The greatest size of a guess in each round of a search. Small guesses are few, and often
 /// suffice.
@@ -38,7 +38,7 @@ const GUESSING_WORK_MAX: u64 = 10_000_000_000;
 /// The factor by which [`complete`] does less work.
 const SHORTER: u64 = 4;
 
-/// Lemmas that [`prove`] has proved.
+/// Lemmas that [`prove`](crate::prove) has proved.
 pub struct Lemmas {
     /// Their text, as a proof file.
     pub text: String,
@@ -125,11 +125,11 @@ impl LearningTask<'_> {
             work_left = work_left.saturating_sub(outcome.work);
             if outcome.progress > progress && !outcome.lemmas.is_empty() {
                 let guesses = outcome.lemmas.iter().map(|index| &guesser.guesses()[*index]);
-                let text = guesser.write_lemmas(&Vec::from_iter(guesses));
+                let lemmas = self.confirm_needed(&guesser, guesses.collect(), &claims, solver)?;
                 let proves_enough = |lemmas: &Lemmas| {
                     best.as_ref().is_none_or(|best| lemmas.claims.len() >= best.claims.len())
                 };
-                if let Some(lemmas) = self.confirm(text, &claims, solver)?.filter(proves_enough) {
+                if let Some(lemmas) = lemmas.filter(proves_enough) {
                     progress = outcome.progress;
                     best = Some(lemmas);
                 }
@@ -165,30 +165,62 @@ impl LearningTask<'_> {
         Ok(Some(outcome))
     }
 
-    /// Gives a text to the ordinary prover, whose own guesses may prove further `claims`. Returns
-    /// `None` unless it proves all lemmas.
-    fn confirm(
+    /// Confirms some guesses. If all `claims` follow, it leaves out the guesses that the ordinary
+    /// prover has not used: that has guesses of its own, and so needs fewer than the search.
+    fn confirm_needed(
         &self,
-        text: String,
+        guesser: &Guesser<'_>,
+        mut guesses: Vec<&Guess>,
         claims: &[String],
         solver: &mut Solver,
     ) -> Result<Option<Lemmas>, ProveError> {
+        let confirmed = self.confirm(guesser, &guesses, claims, solver)?;
+        let Some(Confirmed { lemmas, used }) = confirmed else { return Ok(None) };
+        let is_complete = |lemmas: &Lemmas| lemmas.claims.len() == claims.len();
+        if !is_complete(&lemmas) || used.len() == guesses.len() {
+            return Ok(Some(lemmas));
+        }
+        guesses = used.into_iter().map(|position| guesses[position]).collect();
+        let fewer = self.confirm(guesser, &guesses, claims, solver)?;
+        Ok(Some(fewer.map(|fewer| fewer.lemmas).filter(is_complete).unwrap_or(lemmas)))
+    }
+
+    /// Gives some guesses to the ordinary prover, as the lemmas of a proof of the `claims`. Returns
+    /// `None` unless it proves all lemmas.
+    fn confirm(
+        &self,
+        guesser: &Guesser<'_>,
+        guesses: &[&Guess],
+        claims: &[String],
+        solver: &mut Solver,
+    ) -> Result<Option<Confirmed>, ProveError> {
+        let text = guesser.write_lemmas(guesses);
         let analysis = (self.analyse)(&text);
         if !analysis.is_sound() {
             return Ok(None);
         }
-        let findings = prove(&task(&analysis, claims)?, solver, &Control::QUIET)?;
+        let task = task(&analysis, claims)?;
+        let (findings, used) = prove_and_list_used(&task, solver, &Control::QUIET)?;
+        let names = guesser.name_lemmas(guesses);
         let mut proved = Vec::new();
-        for Judgement { name, is_lemma, verdict, .. } in findings.judgements {
-            let is_proved = matches!(verdict, Verdict::Proved);
-            if claims.contains(&name) {
-                proved.extend(is_proved.then_some(name));
-            } else if is_lemma && !is_proved {
-                return Ok(None);
+        for Judgement { name, verdict, .. } in findings.judgements {
+            match verdict {
+                Verdict::Proved if claims.contains(&name) => proved.push(name),
+                Verdict::Proved => {}
+                _ if names.contains(&name) => return Ok(None),
+                _ => {}
             }
         }
-        Ok(Some(Lemmas { text, claims: proved }))
+        let used = (0..names.len()).filter(|position| used.contains(&names[*position])).collect();
+        Ok(Some(Confirmed { lemmas: Lemmas { text, claims: proved }, used }))
     }
+}
+
+/// Guesses that the ordinary prover has proved.
+struct Confirmed {
+    lemmas: Lemmas,
+    /// The positions of those that the proofs of the claims have used.
+    used: Vec<usize>,
 }
 
 /// Returns the classes whose past values some claims read.

@@ -36,6 +36,16 @@ pub fn prove(
     solver: &mut Solver,
     control: &Control<'_>,
 ) -> Result<Findings, ProveError> {
+    prove_and_list_used(task, solver, control).map(|(findings, _)| findings)
+}
+
+/// Like [`prove`], but also returns the names of the claims and lemmas that the proofs of the
+/// selected claims have used.
+pub(crate) fn prove_and_list_used(
+    task: &Task<'_>,
+    solver: &mut Solver,
+    control: &Control<'_>,
+) -> Result<(Findings, BTreeSet<String>), ProveError> {
     let progress = |work: &str| (control.progress)(Progress::Work(work));
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
     let conjectures = &problem.conjectures;
@@ -123,6 +133,9 @@ pub fn prove(
     let supervision = Supervision { begins: &show, ends: &ends, grants: &grants, stops_at_failure };
     induction.supervision = &supervision;
     let search = search(&mut induction, &problem, &is_selected, control.is_alone)?;
+    let selected = (0..conjectures.len()).filter(|index| is_selected(&conjectures[*index]));
+    let used = induction.claims_used_by(selected.collect()).into_iter();
+    let used = used.map(|index| conjectures[index].name.clone()).collect();
 
     let mut judgements = BTreeMap::new();
     for (index, conjecture) in conjectures.iter().enumerate() {
@@ -171,7 +184,7 @@ pub fn prove(
         findings.judgements.insert(0, unstable(&mut induction, &problem, failure)?);
     }
     findings.judgements.splice(..0, contracts);
-    Ok(findings)
+    Ok((findings, used))
 }
 
 /// Passes on the result of one attempt at a conjecture: the condition that has failed, if any has.

@@ -153,7 +153,7 @@ fn a_guessed_lemma_completes_the_proof() {
     assert_eq!(files.read("proof"), others);
 
     let (_, guess) = text.split_once("at the end of `p.proof`, evc proves more:\n").expect(&text);
-    let (guess, _) = guess.rsplit_once("not proved").expect("the last line follows");
+    let (guess, _) = guess.rsplit_once("left out:").expect("the last lines follow");
     files.write("proof", &format!("{others}{guess}"));
     files.text("prove p.evml", 0);
 }
