@@ -98,6 +98,7 @@ impl Frame {
         frame.add_functions(vocabulary);
         frame.add_predicates(vocabulary);
         frame.add_comparisons(vocabulary);
+        frame.add_comparisons_across_sorts(vocabulary);
         frame
     }
 
@@ -181,6 +182,26 @@ impl Frame {
                 if kind == SortKind::Ordered {
                     self.atoms.extend([Atom::Less(one, other), Atom::Less(other, one)]);
                 }
+            }
+        }
+    }
+
+    /// Compares the numbers in the state of one process, even if their sorts differ. Two counters
+    /// may grow together although the specification never compares them.
+    fn add_comparisons_across_sorts(&mut self, vocabulary: &Vocabulary) {
+        if self.guards.iter().any(|guard| !vocabulary.symbols[guard.symbol].is_any()) {
+            return;
+        }
+        let owner = |term: usize| match &self.terms[term] {
+            Term::Applied(symbol, arguments) => {
+                let is_ordered = vocabulary.sorts[self.sorts[term]].kind == SortKind::Ordered;
+                Some((vocabulary.symbols[*symbol].state().filter(|_| is_ordered)?, arguments))
+            }
+            Term::Variable(_) => None,
+        };
+        for other in (0..self.terms.len()).filter(|other| owner(*other).is_some()) {
+            for one in (0..other).filter(|one| owner(*one) == owner(other)) {
+                self.atoms.extend([Atom::Less(one, other), Atom::Less(other, one)]);
             }
         }
     }

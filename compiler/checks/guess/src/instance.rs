@@ -8,8 +8,8 @@ use evc_spec::Analysis;
 
 use crate::generator::{Generator, NODE_COUNT, clients, function, node};
 
-/// The number of draws for one instance.
-const ATTEMPTS_MAX: usize = 30;
+/// The greatest number of draws for all instances.
+const ATTEMPTS_MAX: usize = 2_000;
 
 /// Values for all parameters.
 pub(crate) struct Instance {
@@ -18,36 +18,50 @@ pub(crate) struct Instance {
     pub(crate) reference: Reference,
 }
 
-/// Draws an instance. `probed` is the specification with its probes.
-pub(crate) fn draw(
+/// Draws up to `count` instances. `probed` is the specification with its probes.
+///
+/// Small values may never meet a constraint, such as `timeout >= 100`. So the instances only have to
+/// break as few constraints as the best one does. Most lemmas hold without such a constraint.
+pub(crate) fn draw_all(
     probed: &Analysis,
     generators: &[&Generator],
+    count: usize,
     rng: &mut Rng,
-) -> Option<Instance> {
+) -> Vec<Instance> {
     let hir = &probed.hir;
     let locations: Vec<_> = (0..NODE_COUNT).map(node).chain(clients()).collect();
-    for _ in 0..ATTEMPTS_MAX {
+    let mut instances = Vec::new();
+    let mut fewest = usize::MAX;
+    for attempt in 0..ATTEMPTS_MAX {
         let group = draw_group(rng);
         let values: Vec<Value> =
             generators.iter().map(|generator| draw_parameter(generator, &group, rng)).collect();
         let Ok(reference) = Reference::new(hir, &probed.sources, &values) else { continue };
         let reference = reference.at(locations.iter().copied());
-        if reference.at_ease(meets_constraints) {
-            return Some(Instance { values, reference });
+        let broken = reference.at_ease(count_broken_constraints);
+        if broken < fewest {
+            fewest = broken;
+            instances.clear();
+        }
+        if broken == fewest && instances.len() < count {
+            instances.push(Instance { values, reference });
+        }
+        if instances.len() == count && (fewest == 0 || attempt >= ATTEMPTS_MAX / 4) {
+            break;
         }
     }
-    None
+    instances
 }
 
-/// Whether no constraint and no assumption is false. An assumption about events has no value yet.
-fn meets_constraints(reference: &Reference) -> bool {
+/// Counts the constraints and assumptions that are false. One about events has no value yet.
+fn count_broken_constraints(reference: &Reference) -> usize {
     let hir = reference.hir();
-    let is_false = |proposition: &Expr| {
+    let is_false = |proposition: &&Expr| {
         let truth = reference.evaluate(proposition, []).ok();
         truth.and_then(|truth| truth.as_bool()) == Some(false)
     };
     let constraints = hir.params.iter().filter_map(|param| param.constraint.as_ref());
-    !constraints.chain(&hir.assumptions).any(is_false)
+    constraints.chain(&hir.assumptions).filter(is_false).count()
 }
 
 /// Draws some different nodes in a random order, mostly three.

@@ -10,11 +10,16 @@ use crate::scope::Scope;
 use crate::symbols::{Probe, Vocabulary};
 use crate::text::fill_holes;
 
+/// The number of failures after which a probe is given up. It may be a recursion that does not end.
+const FAILURES_MAX: usize = 50;
+
 /// The specification with a function for each probe.
 pub(crate) struct Probes {
     pub(crate) analysis: Analysis,
     /// The function of each probe; `None` if its text has an error.
     functions: Vec<Option<DefId>>,
+    /// The number of evaluations of each probe that have had no value.
+    failures: Vec<usize>,
 }
 
 impl Probes {
@@ -34,18 +39,21 @@ impl Probes {
             Some(DefId(position as u32))
         };
         let functions = (0..lines.len()).map(function).collect();
-        Some(Self { analysis, functions })
+        Some(Self { analysis, functions, failures: vec![0; lines.len()] })
     }
 
     /// Returns the value of a probe in an instance; `None` if it has a fault or an error.
     pub(crate) fn evaluate(
-        &self,
+        &mut self,
         reference: &Reference,
         probe: usize,
         arguments: &[Value],
     ) -> Option<Value> {
+        if self.failures[probe] == FAILURES_MAX {
+            return None;
+        }
         let mut body = &reference.hir()[self.functions[probe]?].body;
-        reference.at_ease(|reference| {
+        let value = reference.at_ease(|reference| {
             let mut variables: Vec<(_, Datum)> = Vec::new();
             for argument in arguments {
                 let ExprKind::Lambda(pattern, inner) = &body.kind else { return None };
@@ -55,6 +63,8 @@ impl Probes {
             }
             let variables = variables.iter().map(|(variable, value)| (*variable, value));
             reference.exported(&reference.evaluate(body, variables).ok()?, body.ty, body.span)
-        })
+        });
+        self.failures[probe] += usize::from(value.is_none());
+        value
     }
 }

@@ -8,7 +8,7 @@ use evc_hir::{Direction, Hir, Selection};
 use evc_interp::{Machine, Message, Program};
 use evc_lower::observe::Observation;
 use evc_runtime::rng::Rng;
-use evc_runtime::{Effects, Loc, Process, Send, Value};
+use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Send, Value};
 use evc_spec::Analysis;
 
 use crate::generator::{NODE_COUNT, node};
@@ -27,6 +27,14 @@ const STEPS_MAX: usize = 200;
 /// The factor by which a message that has not arrived yet is preferred. Such messages lead deep
 /// into a protocol.
 const FIRST_ARRIVAL: u64 = 4;
+
+/// The number of parts of a state or a message above which a run ends. A list that doubles at each
+/// step would otherwise fill the memory.
+const PARTS_MAX: usize = 200;
+
+/// The number of steps that do not return after which no further run is made. Each takes as long
+/// as many runs.
+const DIVERGENCES_MAX: usize = 100;
 
 /// The instances, and their runs.
 pub(crate) struct Runs {
@@ -62,15 +70,21 @@ pub(crate) fn simulate(plain: &Analysis, vocabulary: &Vocabulary, probes: &Probe
     let system = evc_spec::lower_observed(plain, &Vec::from_iter(classes.map(observe))).ok()?;
     let rng = &mut Rng::new(0);
     let mut runs = Runs { instances: Vec::new(), all: Vec::new() };
-    for _ in 0..INSTANCES {
-        let Some(instance) = instance::draw(&probes.analysis, &generators, rng) else { continue };
+    let mut divergences = 0;
+    for instance in instance::draw_all(&probes.analysis, &generators, INSTANCES, rng) {
         let Ok(program) = Program::new(&system, instance.values.clone(), &plain.sources) else {
             continue;
         };
         for _ in 0..RUNS_OF_INSTANCE {
-            let network = Network::boot(&plain.hir, vocabulary, &instance, &program);
-            let steps = network.map(|network| network.run(rng));
-            runs.all.extend(steps.map(|steps| Run { instance: runs.instances.len(), steps }));
+            if divergences >= DIVERGENCES_MAX {
+                break;
+            }
+            let mut network = Network::new(&plain.hir, vocabulary, &instance);
+            let end = network.boot(&program).and_then(|()| network.run(rng));
+            divergences += usize::from(end == Err(Failure::Divergence));
+            if !network.steps.is_empty() {
+                runs.all.push(Run { instance: runs.instances.len(), steps: network.steps });
+            }
         }
         runs.instances.push(instance);
     }
@@ -91,6 +105,23 @@ struct Network<'n> {
     steps: Vec<Vec<Effect>>,
 }
 
+/// The reason why a step has no effects.
+#[derive(PartialEq, Eq)]
+enum Failure {
+    /// It has a fault that costs little time, such as a division by zero.
+    Fault,
+    /// A recursion has reached its limit.
+    Divergence,
+    /// A value has become too large.
+    Growth,
+}
+
+impl From<Fault> for Failure {
+    fn from(fault: Fault) -> Self {
+        if fault.kind == FaultKind::TooDeep { Self::Divergence } else { Self::Fault }
+    }
+}
+
 /// A step that a run can take.
 enum Move {
     /// The pending message with this index arrives.
@@ -102,37 +133,39 @@ enum Move {
 }
 
 impl<'n> Network<'n> {
-    /// Boots all nodes. Returns `None` if one has a fault.
-    fn boot(
-        hir: &'n Hir,
-        vocabulary: &'n Vocabulary,
-        instance: &'n Instance,
-        program: &Program,
-    ) -> Option<Self> {
-        let machines = (0..NODE_COUNT).map(|index| program.at(node(index)).ok().flatten());
-        let mut network = Self {
+    fn new(hir: &'n Hir, vocabulary: &'n Vocabulary, instance: &'n Instance) -> Self {
+        Self {
             hir,
             vocabulary,
             instance,
-            machines: machines.collect::<Option<_>>()?,
+            machines: Vec::new(),
             states: vec![Default::default(); vocabulary.states.len()],
             pending: Vec::new(),
             arrived: Vec::new(),
             steps: Vec::new(),
-        };
-        let boot = Message { index: None, body: Value::Unit, authentic: false };
-        let effects = (0..NODE_COUNT).map(|index| network.deliver(index, boot.clone()));
-        network.steps = vec![effects.collect::<Option<Vec<_>>>()?.concat()];
-        Some(network)
+        }
     }
 
-    fn run(mut self, rng: &mut Rng) -> Vec<Vec<Effect>> {
+    /// Boots all nodes, as the first step.
+    fn boot(&mut self, program: &Program) -> Result<(), Failure> {
+        let mut effects = Vec::new();
+        for index in 0..NODE_COUNT {
+            self.machines.push(program.at(node(index))?.ok_or(Failure::Fault)?);
+            let boot = Message { index: None, body: Value::Unit, authentic: false };
+            effects.extend(self.deliver(index, boot)?);
+        }
+        self.steps.push(effects);
+        Ok(())
+    }
+
+    /// Takes random steps. After a failure, the steps before it are still a run.
+    fn run(&mut self, rng: &mut Rng) -> Result<(), Failure> {
         let variety = rng.next_u64();
         let mut draw_weight = || [1, 4, 16, 16, 16, 64][rng.below(6) as usize];
         let weights: Vec<u64> = self.hir.messages.iter().map(|_| draw_weight()).collect();
         let repetition = draw_weight();
         for _ in 0..STEPS_MAX {
-            let moves = self.weighted_moves(&weights, repetition);
+            let moves = self.weighted_moves(&weights, repetition)?;
             let total: u64 = moves.iter().map(|(_, weight)| weight).sum();
             if total == 0 || self.steps.len() > EFFECTS_MAX {
                 break;
@@ -145,14 +178,21 @@ impl<'n> Network<'n> {
             });
             let (chosen, _) = chosen.next().expect("the weights add up to the total");
             let (receiver, message) = self.prepare(chosen, variety, rng);
-            // A step with a fault has no effect.
-            let effects = self.deliver(receiver, message);
-            self.steps.extend(effects.filter(|effects| !effects.is_empty()));
+            match self.deliver(receiver, message) {
+                Ok(effects) => self.steps.extend((!effects.is_empty()).then_some(effects)),
+                // A step with a fault has no effect.
+                Err(Failure::Fault) => {}
+                Err(failure) => return Err(failure),
+            }
         }
-        self.steps
+        Ok(())
     }
 
-    fn weighted_moves(&self, weights: &[u64], repetition: u64) -> Vec<(Move, u64)> {
+    fn weighted_moves(
+        &self,
+        weights: &[u64],
+        repetition: u64,
+    ) -> Result<Vec<(Move, u64)>, Failure> {
         let weight = |message: &Message| weights[message.index.expect("it is no boot") as usize];
         let mut moves = Vec::new();
         for (index, (_, message)) in self.pending.iter().enumerate() {
@@ -164,12 +204,17 @@ impl<'n> Network<'n> {
         }
         for (index, machine) in self.machines.iter().enumerate() {
             let mut offers = Effects::new();
-            if machine.offer(&mut offers).is_ok() {
-                let weighted = |Send { msg, .. }| (weight(&msg), Move::Action(index, msg));
-                moves.extend(offers.drain().map(weighted).map(|(weight, own)| (own, weight)));
+            match machine.offer(&mut offers).map_err(Failure::from) {
+                Ok(()) => {}
+                Err(Failure::Fault) => continue,
+                Err(failure) => return Err(failure),
+            }
+            for Send { msg, .. } in offers.drain() {
+                let weight = weight(&msg);
+                moves.push((Move::Action(index, msg), weight));
             }
         }
-        moves
+        Ok(moves)
     }
 
     /// Returns the receiver and the message of a move.
@@ -192,11 +237,14 @@ impl<'n> Network<'n> {
     }
 
     /// Gives a message to a node, and returns the effects that are new.
-    fn deliver(&mut self, receiver: usize, message: Message) -> Option<Vec<Effect>> {
+    fn deliver(&mut self, receiver: usize, message: Message) -> Result<Vec<Effect>, Failure> {
         let mut sends = Effects::new();
-        self.machines[receiver].step(message, &mut sends).ok()?;
+        self.machines[receiver].step(message, &mut sends)?;
         let mut effects = Vec::new();
         for Send { to, msg, .. } in sends.drain() {
+            if count_parts(&msg.body) > PARTS_MAX {
+                return Err(Failure::Growth);
+            }
             let index = msg.index.expect("no process sends a boot") as usize;
             // The observations follow the declared messages, with those of the states first.
             let effect = match index.checked_sub(self.hir.messages.len()) {
@@ -220,7 +268,7 @@ impl<'n> Network<'n> {
                 self.pending.extend(receiver.map(|receiver| (receiver, msg)));
             }
         }
-        Some(effects)
+        Ok(effects)
     }
 
     /// Notes the value of a state class at a node. Returns the effect, if lemmas can see a change.
@@ -235,4 +283,11 @@ impl<'n> Network<'n> {
         *known = Some(value.clone());
         Some(Effect::State { class, node: at, value })
     }
+}
+
+/// Counts a value and all values inside it. Each character of a string is a part, too.
+fn count_parts(value: &Value) -> usize {
+    let mut count = if let Value::Str(text) = value { 1 + text.len() } else { 1 };
+    value.each_inside(&mut |part| count += count_parts(part));
+    count
 }

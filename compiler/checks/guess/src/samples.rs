@@ -1,6 +1,6 @@
 //! Evaluates symbols in the states of the runs.
 //!
-//! Frames evaluate millions of atoms, so values are replaced by codes of one byte.
+//! Frames evaluate millions of atoms, so values are replaced by codes of two bytes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,13 +19,13 @@ use crate::symbols::{ARITY_MAX, Access, Meaning, Symbol, Vocabulary};
 
 /// A value of a sort in one run. Codes of an ordered sort have the order of their integers. The
 /// code of a node is its index, and that of a truth value is 0 or 1.
-pub(crate) type Code = u8;
+pub(crate) type Code = u16;
 
 /// The arguments of a symbol, followed by zeros.
 pub(crate) type Tuple = [Code; ARITY_MAX];
 
 /// The code of the integer 0.
-const ZERO: i64 = 64;
+const ZERO: i64 = 1 << 14;
 
 /// The code of a function without a value. Very large integers and very late values share it, which
 /// can only make a guess false.

@@ -107,3 +107,39 @@ fn lemmas_that_prove_no_claim_are_printed_with_the_failing_step() {
     assert!(again.contains("lemma about_"), "{again}");
     assert_eq!(again.matches("not proved: this step").count(), 1, "{again}");
 }
+
+/// A process whose claim needs a lemma about two counters that the text never compares.
+const TWO_COUNTERS: &str = "specification p
+parameter nodes : Loc Bag
+parameter pause : Int
+input go : Int
+type Node = {a : Int; b : Int; log : Int List}
+letrec halve n = if n = 0 then 0 else halve (n - 2) ;;
+process Node = \\slf. {a := 0; b := 0; log := [pause]}
+  on go slf n s = {a := s.a + 1; b := s.b + 1; log := s.log} ;;
+invariant alike on s in Node'state == s.a <> 3 or s.b = 3 ;;
+main Node @ nodes
+";
+
+#[test]
+#[ignore = "slow"]
+fn growth_endless_recursion_constraints_and_large_numbers_do_not_stop_the_guesses() {
+    if !has_solver() {
+        return;
+    }
+    let changes: [&[(&str, &str)]; 4] = [
+        &[("log := s.log", "log := s.log ++ s.log")],
+        &[("log := s.log", "log := [halve n]")],
+        &[("pause : Int", "pause : Int | (pause >= 100)")],
+        &[("a := 0; b := 0", "a := 1000; b := 1000"), ("3 or s.b = 3", "1003 or s.b = 1003")],
+    ];
+    for (index, edits) in changes.into_iter().enumerate() {
+        let files = Files::new(&format!("two counters {index}"), "none");
+        files.write("evml", TWO_COUNTERS);
+        for (old, new) in edits {
+            files.edit("evml", old, new);
+        }
+        let text = files.text("prove p.evml", 0);
+        assert!(text.contains("learned lemmas"), "{edits:?}: {text}");
+    }
+}
