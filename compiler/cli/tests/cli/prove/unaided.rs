@@ -30,7 +30,7 @@ fn a_commit_and_an_election_are_proved_unaided() {
 }
 
 /// The protocols of the benchmark for which evc does not find all lemmas.
-const UNPROVED: [&str; 4] = ["forks", "gossip", "linear_commit", "peer_commit"];
+const UNPROVED: [&str; 3] = ["gossip", "linear_commit", "peer_commit"];
 
 /// The name, the right text and the mistake of each protocol of the benchmark.
 fn mistakes() -> impl Iterator<Item = [&'static str; 3]> {
@@ -113,10 +113,11 @@ const TWO_COUNTERS: &str = "specification p
 parameter nodes : Loc Bag
 parameter pause : Int
 input go : Int
+output count : Int
 type Node = {a : Int; b : Int; log : Int List}
 letrec halve n = if n = 0 then 0 else halve (n - 2) ;;
 process Node = \\slf. {a := 0; b := 0; log := [pause]}
-  on go slf n s = {a := s.a + 1; b := s.b + 1; log := s.log} ;;
+  on go slf n s = ({a := s.a + 1; b := s.b + 1; log := s.log}, {count'send slf s.a}) ;;
 invariant alike on s in Node'state == s.a <> 3 or s.b = 3 ;;
 main Node @ nodes
 ";

@@ -35,7 +35,7 @@ const OPTIONS: &str = "(reset)\n(set-option :produce-unsat-cores true)\n\
 
 /// The commands that end a session. They restore the options that other queries do not set.
 const END: &str = "(reset)\n(set-option :smt.qi.lazy_threshold 20)\n\
-    (set-option :smt.array.extensional true)\n";
+    (set-option :pi.max_multi_patterns 1)\n(set-option :smt.array.extensional true)\n";
 
 /// A solver with a theory loaded.
 pub(super) struct Session<'s> {
