@@ -33,7 +33,8 @@ impl Comparison {
         for ExpectedGoal { name, is_reached, .. } in goals {
             let name = &name.text;
             let mut searches = cases.chunk_by(|one, other| one.goal == other.goal);
-            let own = searches.find(|cases| cases[0].goal.as_ref() == Some(name));
+            let own = searches
+                .find(|cases| cases.first().is_some_and(|it| it.goal.as_ref() == Some(name)));
             let expected = ExpectedGoal::word(*is_reached);
             match omissions::answer(own.expect("each selected goal has a search")) {
                 Answer::Unknown => {

@@ -4,7 +4,7 @@
 //! frame of that message, where it would otherwise be found again.
 
 use crate::frame::{Atom, Frame, Guard, Term};
-use crate::implied::{Literal, literal};
+use crate::implied::{Literal, is_positive, literal};
 use crate::symbols::Vocabulary;
 
 /// The greatest number of embeddings of one frame into another.
@@ -61,7 +61,7 @@ impl Embedding {
     ) -> Option<Vec<Literal>> {
         let mut image = self.guards.clone();
         for own in cube {
-            let is_positive = own % 2 == 0;
+            let is_positive = is_positive(*own);
             let atom = &source.atoms[own / 2];
             let terms = atom.terms().into_iter();
             let terms = terms.map(|term| self.image_of_term(&source.terms[term], target));

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use crate::budget::{Budget, CUBE_COST};
 use crate::cubes::Table;
 use crate::frame::{Atom, Frame};
-use crate::implied::{EmptyCubes, Literal, literal};
+use crate::implied::{EmptyCubes, Literal, is_positive, literal};
 use crate::samples::Samples;
 use crate::symbols::{Meaning, Vocabulary};
 
@@ -142,7 +142,7 @@ impl Explored {
     fn cost_of(&self, literal: Literal, vocabulary: &Vocabulary) -> Option<usize> {
         let Atom::Holds(symbol, _) = self.frame.atoms[literal / 2] else { return None };
         let symbol = &vocabulary.symbols[symbol];
-        let is_premise = literal % 2 == 0;
+        let is_premise = is_positive(literal);
         let facts = self.frame.guards.iter().filter(|it| !vocabulary.symbols[it.symbol].is_any());
         match symbol.meaning {
             // A frame with one more guard can say what an `exists` in a premise would.

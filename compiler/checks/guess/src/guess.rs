@@ -83,7 +83,9 @@ impl Guess {
             }
         }
         literals.extend(
-            cube.iter().map(|it| literal(frame, &frame.atoms[it / 2], it % 2 == 0, vocabulary)),
+            cube.iter().map(|it| {
+                literal(frame, &frame.atoms[it / 2], implied::is_positive(*it), vocabulary)
+            }),
         );
 
         let mut used = Vec::new();

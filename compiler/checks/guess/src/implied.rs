@@ -13,6 +13,10 @@ pub(crate) fn literal(atom: usize, is_positive: bool) -> Literal {
     2 * atom + usize::from(!is_positive)
 }
 
+pub(crate) fn is_positive(literal: Literal) -> bool {
+    literal.is_multiple_of(2)
+}
+
 pub(crate) fn negated(literal: Literal) -> Literal {
     literal ^ 1
 }

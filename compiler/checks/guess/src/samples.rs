@@ -38,12 +38,15 @@ const USUAL_KEYS: std::ops::Range<i64> = 0..3;
 /// show more than further states of one run would.
 const SPACING: usize = 3;
 
+/// The index of a probe, and its arguments.
+type Call = (usize, Vec<Value>);
+
 /// The states of all runs.
 pub(crate) struct Samples {
     probes: Probes,
     instances: Vec<Instance>,
-    /// The results of probes in each instance, by the probe and its arguments.
-    results: Vec<BTreeMap<(usize, Vec<Value>), Option<Value>>>,
+    /// The results of probes in each instance.
+    results: Vec<BTreeMap<Call, Option<Value>>>,
     runs: Vec<Run>,
     /// All samples, in a random order. So each prefix has states of all runs and depths.
     pub(crate) all: Vec<Arc<Sample>>,
@@ -303,9 +306,8 @@ impl Samples {
                 let values = inner.iter().map(|it| self.access(vocabulary, it, sample, arguments));
                 let key = (*probe, values.collect::<Option<_>>()?);
                 let reference = &self.instances[instance].reference;
-                let evaluate = |(probe, values): &(usize, Vec<Value>)| {
-                    self.probes.evaluate(reference, *probe, values)
-                };
+                let evaluate =
+                    |(probe, values): &Call| self.probes.evaluate(reference, *probe, values);
                 self.results[instance].entry(key).or_insert_with_key(evaluate).clone()
             }
         }

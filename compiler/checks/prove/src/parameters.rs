@@ -161,6 +161,7 @@ fn ground_applications(
 ) -> Vec<Term> {
     let is_bound = |token: &Term| token.has_variable() && names(constants).all(|it| it != token);
     let mut left: Vec<Term> = roots.iter().map(|root| root.substituted(&[], symbols)).collect();
+    #[expect(clippy::mutable_key_type, reason = "caching its text does not change a term")]
     let mut seen = BTreeSet::new();
     let mut unfoldings = 0;
     let mut found = Vec::new();

@@ -1,5 +1,7 @@
 //! The laws of the counts of conditions and handlers, for random conditions and failures.
 
+#![expect(clippy::indexing_slicing, reason = "a missing field or element fails the law")]
+
 use std::path::Path;
 
 use evc_runtime::rng::Rng;

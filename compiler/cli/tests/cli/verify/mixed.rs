@@ -88,9 +88,10 @@ fn resumed_runs_find_what_independent_ones_miss() {
 fn is_planted_mistake_found(name: &str, right: &str, wrong: &str) -> bool {
     let original = root().join(format!("tests/bench/specs/mistakes/reported/{name}.evml"));
     let planted = folder(&format!("mixed {name}")).join(format!("{name}.evml"));
-    let text = fs::read_to_string(&original).unwrap();
-    fs::write(&planted, text.replace(right, wrong)).unwrap();
-    fs::copy(original.with_extension("toml"), planted.with_extension("toml")).unwrap();
+    let text = fs::read_to_string(&original).expect("the benchmark has it");
+    fs::write(&planted, text.replace(right, wrong)).expect("the folder is there");
+    fs::copy(original.with_extension("toml"), planted.with_extension("toml"))
+        .expect("it has a configuration");
     (1..=5).any(|seed| {
         let search = format!("verify --search mixed --runs 50000 --seed {seed}");
         run(&search, &[&planted.display().to_string()]).out.ends_with("\nviolated\n")

@@ -8,8 +8,9 @@ fn assert_verified_within(specification: &str, configuration: &str, states_max: 
     let mut command = evc(&["verify", specification, "-c", configuration, "--search", "breadth"]);
     let ended = end_of(command.arg("--json").current_dir(root().join("tests/bench/specs")), b"");
     assert_eq!(ended.status, Some(0), "{}{}", ended.out, ended.err);
-    let report: serde_json::Value = serde_json::from_str(&ended.out).unwrap();
-    let states = report["searches"][0]["states"].as_u64().unwrap();
+    let report: serde_json::Value = serde_json::from_str(&ended.out).expect("it is JSON");
+    let states = report.pointer("/searches/0/states").and_then(serde_json::Value::as_u64);
+    let states = states.expect("the report counts them");
     assert!(states <= states_max, "{configuration} has {states} states");
 }
 

@@ -131,8 +131,7 @@ impl Searches<'_> {
 
     fn claim(&self, expected: &Expected) -> Claim {
         let Verification { claims, reference, .. } = &self.verification;
-        let claim =
-            claims.iter().find(|claim| reference.name(**claim).to_string() == expected.name);
+        let claim = claims.iter().find(|claim| reference.name(**claim) == expected.name);
         *claim.expect("the text has this claim")
     }
 
