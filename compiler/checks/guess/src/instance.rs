@@ -20,8 +20,8 @@ pub(crate) struct Instance {
 
 /// Draws up to `count` instances. `probed` is the specification with its probes.
 ///
-/// Small values may never meet a constraint, such as `timeout >= 100`. So the instances only have to
-/// break as few constraints as the best one does. Most lemmas hold without such a constraint.
+/// Small values may never meet a constraint, such as `timeout >= 100`. So the instances only have
+/// to break as few constraints as the best one does. Most lemmas hold without such a one.
 pub(crate) fn draw_all(
     probed: &Analysis,
     generators: &[&Generator],

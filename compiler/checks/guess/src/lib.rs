@@ -97,7 +97,7 @@ impl<'a> Guesser<'a> {
         Some(Self { vocabulary, scope, samples, enumeration })
     }
 
-    /// Makes the guesses up to a [size](Guess::size), in which each equation of two variables counts.
+    /// Makes the guesses up to a [size](Guess::size), in which equations of variables count.
     pub fn guess_up_to(&mut self, size: usize) {
         self.enumeration.extend_to(size, &self.vocabulary, &mut self.samples);
     }

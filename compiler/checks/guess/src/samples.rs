@@ -34,8 +34,8 @@ const UNDEFINED: Code = Code::MAX;
 /// The integers that a key can have although no message shows it.
 const USUAL_KEYS: std::ops::Range<i64> = 0..3;
 
-/// The number of steps between two samples of a run. Neighbouring states hardly differ, so more runs
-/// show more than further states of one run would.
+/// The number of steps between two samples of a run. Neighbouring states hardly differ, so more
+/// runs show more than further states of one run would.
 const SPACING: usize = 3;
 
 /// The index of a probe, and its arguments.
