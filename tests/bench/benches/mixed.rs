@@ -1,7 +1,8 @@
 //! Mixed runs: their speed, and the processor time that `evc verify` needs for deep mistakes.
 //!
 //! `specs/mistakes/mistakes.txt` plants each mistake in a copy of the examples. Arguments select
-//! mistakes by name, and `EVC_SEEDS` is the number of searches for each.
+//! mistakes by name, and `EVC_SEEDS` is the number of searches for each. `EVC_SECONDS` replaces
+//! their time limits.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -153,7 +154,8 @@ impl<'a> Mistake<'a> {
 
     /// The time until a search reports a violation or a stall, if it does.
     fn find(&self, folder: &Path, seed: usize) -> Option<Duration> {
-        let limits = ["--time", self.seconds, "--seed", &seed.to_string()];
+        let seconds = std::env::var("EVC_SECONDS").unwrap_or_else(|_| self.seconds.to_owned());
+        let limits = ["--time", &seconds, "--seed", &seed.to_string()];
         let (search, time) = verify(folder, self.arguments, &limits);
         let has_run = |path| search.pointer(path).is_some_and(Json::is_object);
         (has_run("/run") || has_run("/mixed/stall")).then_some(time)
